@@ -3,7 +3,7 @@ import { type Incident, incidentsOf, outcomeOf } from "../../checkers/index.ts";
 import { InputError, plural } from "../../model/index.ts";
 import { type RunManifest, findRun, readRunManifest } from "../../results/index.ts";
 import type { Shrunk } from "../run/run-kind.ts";
-import { runKindOf } from "../run/kind-of-run.ts";
+import { methodsOf } from "../run/methods-of-run.ts";
 import type { RunOptions } from "../run/spec.ts";
 import { specOfRun, secretOptions } from "../run/stored-spec.ts";
 import {
@@ -80,7 +80,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
     );
   const spec = await specOfRun(manifest, directory, { ...supplied, variant: flags.variant, yes: flags.yes });
   const incident = chosenIncident(manifest, directory, flags.incident);
-  const { shrink } = await runKindOf(spec).load();
+  const { shrink } = await methodsOf(spec);
   const progress = await makeProgress();
   const task = { incident, repeats: flags.repeat, results: flags.results, progress };
 

@@ -13,7 +13,7 @@ import { validWorkload } from "../workloads/from-module.ts";
 import { builtInNames } from "../workloads/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { parseRunSpec } from "./parse-spec.ts";
-import { runKindOf } from "./kind-of-run.ts";
+import { methodsOf } from "./methods-of-run.ts";
 import type { RunResult } from "./run-kind.ts";
 import type { RunOptions } from "./spec.ts";
 
@@ -68,9 +68,7 @@ export async function run({
   if (isOwn && builtInNames.includes(name))
     throw new InputError(`a built-in workload is named '${name}'`, "give yours another name");
   const spec = parseRunSpec(name, options, (key) => key);
-  const perform = await (
-    await runKindOf(spec).load()
-  ).prepare(spec, noProgress, isOwn ? workload : undefined);
+  const perform = await (await methodsOf(spec)).prepare(spec, noProgress, isOwn ? workload : undefined);
   return runOutputOf(await perform({ results, progress: noProgress, signal }));
 }
 

@@ -10,6 +10,7 @@ import type { Workload } from "../workloads/workload.ts";
 import type { RunOptionName, RunOptions, RunSpec } from "./spec.ts";
 
 export interface RunKind {
+  readonly name: "workloads" | "episodes";
   /** The only options that apply. Without them, each option's `clusters` decide. */
   readonly options?: readonly RunOptionName[];
   /** These replace the defaults of the options. */
@@ -32,8 +33,6 @@ export interface RunKind {
   /** The heap that its check needs. */
   readonly heapBytes: (spec: RunSpec) => number;
   readonly needs: (spec: RunSpec) => JobNeeds;
-  /** Options are parsed long before anything runs, so the rest is loaded on demand. */
-  load(): Promise<RunMethods>;
 }
 
 export interface Comparison {

@@ -31,13 +31,13 @@ export const graceMs: { readonly inProcess: number; readonly withServers: number
 
 /** A workload and a schedule on a cluster. */
 export const workloads: RunKind = {
+  name: "workloads",
   defaults: {},
   repeatsBySeed: true,
   isQuick: false,
   supports: () => true,
   heapBytes: heapBytesMax,
   needs: needsOf,
-  load: async () => (await import("./workload-methods.ts")).methods,
 };
 
 function needsOf(spec: RunSpec): JobNeeds {

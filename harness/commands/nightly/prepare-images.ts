@@ -1,7 +1,7 @@
 import { OperationError } from "../../../model/index.ts";
 import type { NightlyPlan } from "../../nightly/plan/plan.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { runKindOf } from "../../run/kind-of-run.ts";
+import { methodsOf } from "../../run/methods-of-run.ts";
 import { clusterKindOf, kindsOfRun } from "../../run/spec.ts";
 
 /**
@@ -36,7 +36,7 @@ export async function prepareImagesOf(
     if (prepared.has(key)) continue;
     prepared.add(key);
     try {
-      await (await runKindOf(spec).load()).fetch(spec, upgrades, progress);
+      await (await methodsOf(spec)).fetch(spec, upgrades, progress);
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
       progress(error.message);

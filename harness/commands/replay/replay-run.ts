@@ -8,6 +8,7 @@ import { runOutputOf } from "../../run/library.ts";
 import { appliesTo, flagOfOption, formatRunSpec } from "../../run/parse-spec.ts";
 import type { StoredRun, RunResult } from "../../run/run-kind.ts";
 import { runKindOf } from "../../run/kind-of-run.ts";
+import { methodsOf } from "../../run/methods-of-run.ts";
 import type { RunOptions } from "../../run/spec.ts";
 import { buildOptions, specOfRun } from "../../run/stored-spec.ts";
 import { type SoughtChange, exitForBisect } from "../../io/terminal/bisect.ts";
@@ -108,7 +109,7 @@ async function repeatUntilDecided(run: StoredRun, flags: ReplayFlags): Promise<P
   const { directory, manifest: before, spec } = run;
   const { results, knownDefects, runs = cleanRunsMin } = flags;
   const origin = { kind: "replay", of: directory } as const;
-  const { prepareReplay } = await runKindOf(spec).load();
+  const { prepareReplay } = await methodsOf(spec);
   const tries: { readonly result: RunResult; readonly repetition: Repetition }[] = [];
   const tryOnce = async (): Promise<Try> => {
     const progress = await makeProgress(flags);

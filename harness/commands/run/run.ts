@@ -6,6 +6,7 @@ import { runOutputOf } from "../../run/library.ts";
 import { flagOfOption, parseRunSpec } from "../../run/parse-spec.ts";
 import { possibleClientFaults } from "../../run/prepare-nodes.ts";
 import { runKindOf } from "../../run/kind-of-run.ts";
+import { methodsOf } from "../../run/methods-of-run.ts";
 import { type RunOptions, type RunSpec, kindsOfRun, runsUntilStopped } from "../../run/spec.ts";
 import { pathPrefix } from "../../run/spec-flags.ts";
 import { exitWith, printJson, resultsOption, print } from "../../io/terminal/command-line.ts";
@@ -149,7 +150,7 @@ async function runCommand(workload: string | undefined, options: RunOptions, fla
     process.exitCode = childExitCode;
     return;
   }
-  const { drawSchedule, prepare } = await kind.load();
+  const { drawSchedule, prepare } = await methodsOf(spec);
   if (flags.printSchedule === true)
     return print(JSON.stringify(formatSchedule(await drawSchedule(spec, progress)), null, 2));
 

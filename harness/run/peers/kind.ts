@@ -21,6 +21,7 @@ export function titleOf({ causes, kind }: Pick<EpisodeFailure, "causes" | "kind"
 
 /** One real server among modelled peers. Few options apply, because the model is the workload and the schedule. */
 export const episodes: RunKind = {
+  name: "episodes",
   options: [
     "faults",
     "time",
@@ -63,5 +64,4 @@ export const episodes: RunKind = {
     processors: 2,
     usesDocker: !hasTool("java"),
   }),
-  load: async () => (await import("./index.ts")).methods,
 };
