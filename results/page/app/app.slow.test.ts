@@ -27,7 +27,7 @@ beforeAll(async () => {
 test("the list leads to an exploration, and says what cannot be read", async () => {
   await served({}, async ({ page, text }) => {
     expect(await text("1 of 2 results")).toContain(
-      "its format has version 3, and this zabcheck reads up to 2",
+      "its format has version 99, and this zabcheck reads up to 3",
     );
     await page.getByRole("link", { name: "the model fencing-lock" }).click();
     await page.getByRole("tab", { name: "Repeat and save" }).click();
