@@ -22,6 +22,14 @@ export { readClocks } from "./tunnel/clocks.ts";
 export { extractFiles, extractTarball, unpackingBudget } from "./host-tools/archive.ts";
 export { packagePath } from "./host-tools/package-path.ts";
 export type { PatchRules } from "./builds/patches.ts";
+export {
+  checkoutOf,
+  commitBeforeChange,
+  commitOf,
+  sourcesOf,
+  sourcesOfCommit,
+  versionOfCheckout,
+} from "./builds/checkout.ts";
 export { digestOfJars } from "./builds/classes.ts";
 export { releaseOfJars } from "./builds/class-path.ts";
 export { readWholeLines } from "./host-tools/whole-lines.ts";

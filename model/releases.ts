@@ -57,13 +57,17 @@ export const previousRelease: string = newestOfEachLine[1]!;
  */
 export function knownRelease(release: string): string | undefined {
   if (releases.includes(release)) return release;
-  // "3.9.8" or "3.11.0-SNAPSHOT".
-  if (!/^\d+\.\d+\.\d+(-[\w.-]+)?$/.test(release)) return undefined;
+  if (!namesRelease(release)) return undefined;
   const newest =
     newestOfEachLine.find((each) => releaseLine(each) === releaseLine(release)) ?? defaultRelease;
   if (compareReleases(release, newest) >= 0) return newest;
   // An older release with a suffix, such as "3.5.3-beta".
   return releases.find((each) => compareReleases(each, release) === 0);
+}
+
+/** True for "3.9.4" and "3.5.3-beta", whether or not there is such a release. */
+export function namesRelease(text: string): boolean {
+  return /^\d+\.\d+\.\d+(-[\w.-]+)?$/.test(text);
 }
 
 /** The sentence that tells a user of such a substitution; undefined if there is none. */

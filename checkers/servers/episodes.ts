@@ -49,6 +49,10 @@ export interface EpisodesRecord {
   /** One for each known defect, and one for each other kind. */
   readonly failures: readonly EpisodeFailure[];
   readonly differences: readonly EpisodeFailure[];
+  /** Failures that the baseline has in the same step, if the run only asks whether the build is worse. */
+  readonly shared?: readonly EpisodeFailure[];
+  /** Failures of the baseline that the build lacks. */
+  readonly repaired?: readonly EpisodeFailure[];
   /** Why the peers cannot follow this build. */
   readonly unsupported?: string;
   /** The moves of one given episode that could not be taken. Absent if the server has deviated nonetheless. */
@@ -108,6 +112,7 @@ export function checkEpisodes(record: EpisodesEvidence): Verdict {
   );
   const tally = new ToleranceTally();
   tally.add("snapshots ahead of their logs", record.snapshotsAhead ?? 0);
+  for (const { count } of record.shared ?? []) tally.add("failures that the baseline shares", count);
   return conclude({
     ...declared("answers-peers"),
     // Only the first is at the end of the stored episode. The others are in episodes of their own.

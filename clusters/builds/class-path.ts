@@ -74,24 +74,38 @@ function missingLogger(jars: readonly string[]): string | undefined {
   return version === undefined ? undefined : `org.slf4j:slf4j-simple:${version}`;
 }
 
+interface Dependency {
+  readonly group: string;
+  /** As `JarsWanted` names it. A version that a parent manages is empty. */
+  readonly artifact: string;
+  readonly scope: string;
+  readonly isOptional: boolean;
+}
+
+export function dependenciesIn(pom: string): readonly Dependency[] {
+  const declared = pom.replaceAll(/<!--.*?-->|<(exclusions|build|profiles)>.*?<\/\1>/gs, "");
+  return (declared.match(/<dependency>.*?<\/dependency>/gs) ?? []).map((dependency) => {
+    const field = (tag: string): string => new RegExp(`<${tag}>([\\w.-]*)<`).exec(dependency)?.[1] ?? "";
+    return {
+      group: field("groupId"),
+      artifact: ["groupId", "artifactId", "version", "classifier"].map(field).join(":"),
+      scope: field("scope"),
+      isOptional: field("optional") === "true",
+    };
+  });
+}
+
 /**
  * The server, and the libraries that Maven would leave out. Its POM declares as `provided` or `optional` what
  * only a server needs, such as Netty, Snappy and Jetty.
  */
 export function librariesIn(pom: string, release: string): Pick<JarsWanted, "artifacts" | "versionsFrom"> {
   const hasParent = pom.includes("<parent>");
-  const declared = pom.replaceAll(/<!--.*?-->|<(exclusions|build|profiles)>.*?<\/\1>/gs, "");
-  const libraries = (declared.match(/<dependency>.*?<\/dependency>/gs) ?? []).flatMap((dependency) => {
-    const field = (tag: string): string => new RegExp(`<${tag}>([\\w.-]*)<`).exec(dependency)?.[1] ?? "";
-    const isLeftOut =
-      field("scope") === "provided" || (field("optional") === "true" && field("scope") !== "test");
+  const libraries = dependenciesIn(pom).flatMap(({ group, artifact, scope, isOptional }) => {
+    const isLeftOut = scope === "provided" || (isOptional && scope !== "test");
     // The releases that Ant has built have no parent, and list their build tools as optional too.
-    const isForBuild = hasParent
-      ? field("groupId") === "com.github.spotbugs"
-      : !/jetty|jackson/.test(field("groupId"));
-    return isLeftOut && !isForBuild
-      ? ["groupId", "artifactId", "version", "classifier"].map(field).join(":")
-      : [];
+    const isForBuild = hasParent ? group === "com.github.spotbugs" : !/jetty|jackson/.test(group);
+    return isLeftOut && !isForBuild ? artifact : [];
   });
   return {
     artifacts: [`org.apache.zookeeper:zookeeper:${release}`, ...libraries],

@@ -14,17 +14,18 @@ export interface BuildTools {
   classesOf(folder: string): Promise<readonly JavaClass[]>;
 }
 
-/** The guard of a user's build. */
+/** The guard of a user's build. It compares with the stock release, unless the baseline is another build. */
 export function guardOfJars(
   tools: BuildTools,
   jars: Jars,
   version: string,
   progress: ProgressListener,
+  baseline?: { readonly name: string; readonly jars: Jars },
 ): Promise<PatchGuard> {
   return guardByComparison(version, async (release) => {
-    const stock = await jarsOfRelease(release, tools.copyJars, progress);
-    const [classes, stockClasses] = await Promise.all([classesOf(tools, jars), classesOf(tools, stock)]);
-    return guardOf({ classes, places: placesOfClasses(jars) }, stockClasses, release);
+    const other = baseline?.jars ?? (await jarsOfRelease(release, tools.copyJars, progress));
+    const [classes, otherClasses] = await Promise.all([classesOf(tools, jars), classesOf(tools, other)]);
+    return guardOf({ classes, places: placesOfClasses(jars) }, otherClasses, baseline?.name ?? release);
   });
 }
 

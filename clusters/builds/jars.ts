@@ -1,10 +1,8 @@
 import { createHash } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { cachedFolder } from "../host-tools/cache.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { jarsIn, resolveClassPath } from "./class-path.ts";
-import { withJarsOfDistribution } from "./distribution.ts";
 import type { CopyJars } from "./maven.ts";
 
 /** The paths of jars in the user's cache. A path there always stands for the same bytes. */
@@ -23,18 +21,6 @@ export async function jarsOfRelease(
 ): Promise<Jars> {
   const fill = (into: string): Promise<void> => resolveClassPath(release, into, progress, copy);
   return pathsIn(join(await cachedFolder(`zookeeper-${release}`, () => {}, fill), "lib"));
-}
-
-/** Copies, because the user may build again during a run. Builds share their equal jars. Throws InputError. */
-export function jarsOfDistribution(path: string): Promise<Jars> {
-  return withJarsOfDistribution(path, async (jars) => {
-    const byName = new Map(jars.map((jar) => [basename(jar), jar]));
-    return Array.fromAsync(byName, async ([name, jar]) => {
-      const bytes = readFileSync(jar);
-      const fill = async (into: string): Promise<void> => writeFileSync(join(into, name), bytes);
-      return join(await cachedFolder(`jar-${digestOf(name + digestOf(bytes))}`, () => {}, fill), name);
-    });
-  });
 }
 
 /** The jars in a folder of the cache. Throws InputError if it has no server. */

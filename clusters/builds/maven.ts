@@ -18,6 +18,8 @@ export interface JarsWanted {
   readonly alone?: readonly string[];
   /** The POM that has the versions which `artifacts` leave empty. */
   readonly versionsFrom?: string | undefined;
+  /** Or ZooKeeper's parent POM, if it is not published. Only this machine's Maven takes it. */
+  readonly parent?: { readonly pom: string; readonly version: string };
 }
 
 /** Old releases of ZooKeeper name these groups. Nothing needs them at run time. */
@@ -33,6 +35,7 @@ export const copyJarsLocally: CopyJars = async (wanted, directory, progress) => 
   const scratch = makeScratch("maven");
   try {
     writeFileSync(join(scratch, "pom.xml"), projectOf(wanted));
+    if (wanted.parent !== undefined) writeFileSync(join(scratch, "parent.xml"), wanted.parent.pom);
     const script = `set -e; cd "$0"\n${scriptOf(wanted, 'mvn -DoutputDirectory="$1"')}`;
     const { code, output } = await runTool("sh", ["-c", script, scratch, resolve(directory, "lib")]);
     if (code === 0) return;
@@ -60,7 +63,7 @@ function dependencyOn(artifact: string, more: string): string {
   return `<dependency>${name.join("")}${more}</dependency>`;
 }
 
-export function projectOf({ artifacts, versionsFrom }: JarsWanted): string {
+export function projectOf({ artifacts, versionsFrom, parent }: JarsWanted): string {
   const exclusions = excluded
     .map((group) => `<exclusion><groupId>${group}</groupId><artifactId>*</artifactId></exclusion>`)
     .join("");
@@ -69,8 +72,12 @@ export function projectOf({ artifacts, versionsFrom }: JarsWanted): string {
   );
   const versions =
     versionsFrom === undefined ? "" : dependencyOn(versionsFrom, "<type>pom</type><scope>import</scope>");
+  const inherits =
+    parent &&
+    `<parent><groupId>org.apache.zookeeper</groupId><artifactId>parent</artifactId>
+    <version>${parent.version}</version><relativePath>parent.xml</relativePath></parent>`;
   return `<project xmlns="http://maven.apache.org/POM/4.0.0">
-  <modelVersion>4.0.0</modelVersion>
+  <modelVersion>4.0.0</modelVersion>${inherits ?? ""}
   <groupId>zabcheck</groupId><artifactId>class-path</artifactId><version>1</version>
   <dependencyManagement><dependencies>${versions}</dependencies></dependencyManagement>
   <dependencies>${dependencies.join("\n")}</dependencies>

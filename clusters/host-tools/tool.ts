@@ -7,9 +7,20 @@ import { OperationError } from "../../model/index.ts";
 /** Receives a progress line from a long operation. */
 export type ProgressListener = (line: string) => void;
 
-/** The PATH, and the system folders that may be missing from an ordinary user's. */
+/** JAVA_HOME goes first, as for Maven. The system folders may be missing from an ordinary user's PATH. */
 function searchPath(): readonly string[] {
-  return [...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin", "/sbin"];
+  const { JAVA_HOME: javaHome = "", PATH: path = "" } = process.env;
+  return [
+    ...(javaHome === "" ? [] : [join(javaHome, "bin")]),
+    ...path.split(delimiter),
+    "/usr/sbin",
+    "/sbin",
+  ];
+}
+
+/** The variables with which `spawn` finds the same programs as `runTool`. */
+export function toolVariables(): NodeJS.ProcessEnv {
+  return { ...process.env, PATH: searchPath().join(delimiter) };
 }
 
 /** True if `runTool` would find a program with that name. */
@@ -40,11 +51,13 @@ export function runTool(
   name: string,
   parameters: readonly string[],
   variables: NodeJS.ProcessEnv = {},
+  folder?: string,
 ): Promise<ToolResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(name, parameters, {
       stdio: ["ignore", "pipe", "pipe"],
-      env: { ...process.env, ...variables, LC_ALL: "C", PATH: searchPath().join(delimiter) },
+      cwd: folder,
+      env: { ...toolVariables(), ...variables, LC_ALL: "C" },
     });
     let output = "";
     const keep = (chunk: Buffer): void => {

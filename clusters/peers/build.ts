@@ -14,7 +14,8 @@ import { releaseOfJars, requireRelease } from "../builds/class-path.ts";
 import { type PatchRules, distinctRules, neededPatches, sortOutPatches } from "../builds/patches.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { guardOfJars } from "../builds/guard-of-jars.ts";
-import { type Jars, jarsOfDistribution, jarsOfRelease } from "../builds/jars.ts";
+import { jarsOfDistribution } from "../builds/distribution.ts";
+import { type Jars, jarsOfRelease } from "../builds/jars.ts";
 import { jarsOfServerImage } from "../docker/index.ts";
 import type { OpenMachine } from "./machine.ts";
 import { type RunJava, checkRules } from "../builds/rule-check.ts";
@@ -41,18 +42,23 @@ export interface PeersBuild {
 /** A distribution goes before an image, and that before a release. The default is the newest release. */
 export interface BuildOptions {
   readonly release?: string | undefined;
-  /** A binary tarball, its folder, or a folder of jars. */
+  /** A checkout, a binary tarball, or a folder of jars or classes. */
   readonly distribution?: string | undefined;
   readonly image?: string | undefined;
+  /** The build whose code a patch may rely on, in place of the stock release's. */
+  readonly baseline?: { readonly name: string; readonly distribution: string } | undefined;
+  /** A control's patches only name its defects, so they can hide nothing. */
+  readonly isControl?: boolean;
   readonly patches: readonly PatchRules[];
   readonly progress: ProgressListener;
 }
 
 /** Gets a server's jars, and finds out which rules fit them. Throws InputError and OperationError. */
 export async function prepareBuild(options: BuildOptions): Promise<PeersBuild> {
-  const { progress } = options;
+  const { progress, baseline, isControl = false } = options;
   removeDeadScratch();
   const own = await ownJars(options);
+  const other = baseline && { ...baseline, jars: await jarsOfDistribution(baseline.distribution, progress) };
   const version =
     own === undefined
       ? requireRelease(options.release ?? defaultRelease)
@@ -68,10 +74,10 @@ export async function prepareBuild(options: BuildOptions): Promise<PeersBuild> {
   const needed = neededPatches(options.patches, [version]);
   const driving = rulesInZooKeeper(drivingRules(release));
   const id = [toolchain.javaId, ...jars].join("\n");
-  const needsGuard = own !== undefined && needed.some(({ defect }) => defect !== undefined);
+  const needsGuard = own !== undefined && !isControl && needed.some(({ defect }) => defect !== undefined);
   const [complaintAbout, guard] = await Promise.all([
     checkRules({ name: "the build", id, java: javaOn(open) }, [driving, ...distinctRules(needed)]),
-    needsGuard ? guardOfJars(toolchain, jars, version, progress) : () => undefined,
+    needsGuard ? guardOfJars(toolchain, jars, version, progress, other) : () => undefined,
   ]);
   const { fitting, unfit } = sortOutPatches(needed, [guard], complaintAbout);
   const misfit = complaintAbout(driving);
@@ -99,7 +105,7 @@ function javaOn(open: OpenMachine): RunJava {
 }
 
 async function ownJars({ distribution, image, progress }: BuildOptions): Promise<Jars | undefined> {
-  if (distribution !== undefined) return jarsOfDistribution(distribution);
+  if (distribution !== undefined) return jarsOfDistribution(distribution, progress);
   return image === undefined ? undefined : jarsOfServerImage(image, progress);
 }
 

@@ -3,10 +3,11 @@ import { rmSync } from "node:fs";
 import { connect } from "node:net";
 import { delimiter } from "node:path";
 import { makeScratch, removeScratch } from "../host-tools/scratch.ts";
+import { toolVariables } from "../host-tools/tool.ts";
 import { readFolder, writeFolder } from "./folders.ts";
 import type { Machine } from "./machine.ts";
 
-/** This machine, with the `java` on its PATH. */
+/** This machine, with the `java` of JAVA_HOME or on its PATH. */
 export function localMachine(jars: readonly string[], bytemanJar: string): Machine {
   const folder = makeScratch("peers");
   return {
@@ -14,7 +15,7 @@ export function localMachine(jars: readonly string[], bytemanJar: string): Machi
     classPath: jars.join(delimiter),
     bytemanJar,
     java(parameters) {
-      const child = spawn("java", parameters, { cwd: folder });
+      const child = spawn("java", parameters, { cwd: folder, env: toolVariables() });
       const ended = new Promise<void>((resolve) =>
         child.on("close", () => resolve()).on("error", () => resolve()),
       );

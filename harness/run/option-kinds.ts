@@ -22,7 +22,7 @@ export interface RunOption<Value, Written = NonNullable<Value>> {
   /** Present if the option has no flag. Plans have no key for one that a dimension sets. */
   readonly setBy?: "plan" | "dimension";
   /** No value names code, a file or an address, so a stored run may set it without the user's consent. */
-  readonly isHarmless?: true;
+  readonly isHarmless?: true | ((value: unknown) => boolean);
   /** `replay` and `shrink` have its flag, so that the user can supply what was redacted. */
   readonly mayHoldSecret?: true;
   /** The kinds of cluster to which it applies; all by default. A kind of run may have its own list. */

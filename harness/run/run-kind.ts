@@ -29,6 +29,8 @@ export interface RunKind {
   readonly keptFile?: string;
   /** The time for shrinking, if that is so short that a nightly run always spends it. */
   readonly shrinkMs?: number;
+  /** Further words for its job in a nightly run. */
+  readonly wordsInNight?: (spec: RunSpec) => readonly string[];
   readonly supports: (release: string) => boolean;
   /** The heap that its check needs. */
   readonly heapBytes: (spec: RunSpec) => number;
@@ -84,6 +86,8 @@ export interface RunEnvironment {
   readonly model?: ModelPicture | undefined;
   /** The search that has chosen this run. */
   readonly search?: RunManifest["search"];
+  /** True if a failure counts only where the baseline lacks it, in a run that compares the two. */
+  readonly toleratesShared?: boolean;
   /** False if nobody will look at the run, as for the trials of a search. */
   readonly report?: boolean;
 }

@@ -1,4 +1,4 @@
-import { InputError, traitsOfClientFault } from "../../model/index.ts";
+import { InputError, namesRelease, traitsOfClientFault } from "../../model/index.ts";
 import { clientsOf } from "../../results/index.ts";
 import { chooseFaults, silentMinority } from "../schedules/choose-faults.ts";
 import { builtInNames } from "../workloads/index.ts";
@@ -41,6 +41,15 @@ function refuseSeveralBuilds(spec: RunSpec, spell: Spell): void {
   );
   if (build !== undefined && otherBuild !== undefined) throw exclusionError(build, otherBuild, spell);
   if (spec.image !== undefined && spec.java !== undefined) throw exclusionError("image", "java", spell);
+  if (
+    spec.baseline !== undefined &&
+    !namesRelease(spec.baseline) &&
+    runKindOf(spec).comparedCheck === undefined
+  )
+    throw new InputError(
+      `${spell("baseline")}: '${spec.baseline}' is no release`,
+      "only a run among modelled peers can be compared with a build or a revision",
+    );
   if (spec.upgradeFrom !== undefined && spec.upgradeTo !== undefined)
     throw exclusionError("upgradeFrom", "upgradeTo", spell);
 }

@@ -77,6 +77,6 @@ function optionsNeedingConsent(stored: JsonObject, merged: UnparsedOptions): str
   const shown = redactData(merged);
   const textOf = (value: unknown): string => (typeof value === "string" ? value : JSON.stringify(value));
   return runOptions
-    .filter(([name, { isHarmless }]) => isHarmless !== true && name in stored)
+    .filter(([name, { isHarmless }]) => name in stored && isHarmless !== true && !isHarmless?.(stored[name]))
     .map(([name]) => `${flagOfOption(name)} ${textOf(shown[name])}`);
 }

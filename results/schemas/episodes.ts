@@ -74,6 +74,14 @@ export const episodesSchema: z.ZodType<EpisodesRecord> = z
       .exactOptional(),
     failures: z.array(failureSchema),
     differences: z.array(failureSchema),
+    shared: z
+      .array(failureSchema)
+      .describe("failures that the baseline has in the same step")
+      .exactOptional(),
+    repaired: z
+      .array(failureSchema)
+      .describe("failures of the baseline that the build lacks")
+      .exactOptional(),
     unsupported: z.string().describe("why the peers cannot follow this build").exactOptional(),
     skipped: z
       .array(z.object({ number: count, move: moveSchema }))

@@ -1,4 +1,5 @@
 import type { EpisodeFindingKind } from "../../../model/findings/index.ts";
+import { namesRelease } from "../../../model/releases.ts";
 import type { Sentences } from "./words.ts";
 
 /** In the words of the model of peers: what the server did in a step, and what it should have done. */
@@ -8,7 +9,7 @@ type Deviated = {
   move: string;
   saw: string;
   allowed: string;
-  /** What the repetitions on this release have shown. */
+  /** What the repetitions on this release or build have shown. */
   baseline?: { release: string; fails: boolean } | undefined;
   isUnrepeated?: boolean | undefined;
   /** An error in the server's log. */
@@ -18,6 +19,11 @@ type Deviated = {
 /** The details of findings in episodes among modelled peers. */
 export type EpisodeDetails = { [kind in EpisodeFindingKind]: Deviated };
 
+/** "stock 3.10.0", or the name of a commit or a build. */
+export function describeBaseline(name: string): string {
+  return namesRelease(name) ? `stock ${name}` : name;
+}
+
 function sentence(words: (details: Deviated) => string): (details: Deviated) => string {
   return (details) => {
     const { server, step, move, baseline, isUnrepeated, logged } = details;
@@ -25,7 +31,7 @@ function sentence(words: (details: Deviated) => string): (details: Deviated) => 
     const control =
       baseline === undefined
         ? ""
-        : `; stock ${baseline.release} ${baseline.fails ? "does the same" : "does not"}`;
+        : `; ${describeBaseline(baseline.release)} ${baseline.fails ? "does the same" : "does not"}`;
     return `In step ${step}, '${move}', ${server} ${words(details)}${cause}${isUnrepeated === true ? "; that did not repeat" : control}`;
   };
 }
@@ -52,5 +58,5 @@ export const episodeSentences: Sentences<EpisodeDetails> = {
   "files-keep-too-much": holds("kept too much in its files:"),
   "files-inconsistent": holds("has in its files"),
   "differs-from-baseline": ({ server, step, move, saw, allowed, baseline }) =>
-    `In step ${step}, '${move}', ${server} has ${saw}, where stock ${baseline?.release} has ${allowed}. The model allows both`,
+    `In step ${step}, '${move}', ${server} has ${saw}, where ${describeBaseline(baseline!.release)} has ${allowed}. The model allows both`,
 };

@@ -35,3 +35,4 @@ export { seconds } from "./words.ts";
 export { beginsWithNode } from "./nodes.ts";
 export { describeQuorum } from "./agreement.ts";
 export { describeCounter } from "./servers.ts";
+export { describeBaseline } from "./episodes.ts";

@@ -69,6 +69,18 @@ export const serverTolerances = {
       "a SNAP that is right after 1,002 records",
     ],
   },
+  "failures that the baseline shares": {
+    checks: "answers-peers",
+    reason: "A single run on your build asks whether that is worse than its baseline.",
+    bound:
+      "The baseline must fail in the same step of the same episode. With `--fixed`, a known defect that you have not named must explain it. Nightly runs, replays and `--known-defects fail` do not tolerate it.",
+    isExcuse: false,
+    tests: [
+      "harness/run/peers/experiments.test.ts",
+      "a build that is no worse than its baseline",
+      "a build that is worse than its baseline",
+    ],
+  },
   "snapshots ahead of their logs": {
     checks: "answers-peers",
     reason: "A server may apply a commit before it has logged it, and write a snapshot meanwhile.",

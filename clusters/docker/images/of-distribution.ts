@@ -18,7 +18,7 @@ export async function imageOfDistribution(
   progress: ProgressListener,
   java: number = newestJava,
 ): Promise<string> {
-  return withJarsOfDistribution(path, async (paths, scratch) => {
+  return withJarsOfDistribution(path, progress, async (paths, scratch) => {
     const jars = join(scratch, "jars");
     const hash = createHash("sha256");
     mkdirSync(jars);

@@ -64,9 +64,15 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     // `zabcheck run FILE.json` is short for `zabcheck run register --schedule FILE.json`.
     const isSchedule = workload?.endsWith(".json") === true;
     if (isSchedule) givenOptions.refuse(["--schedule"], `${workload}, which is a schedule itself`);
+    const toleratesShared = flags.knownDefects === "report" || !givenOptions.has("--known-defects");
     return isSchedule
-      ? runCommand(isApp ? "app" : "register", { ...readRunOptions(), schedule: workload }, flags)
-      : runCommand(workload ?? (isApp ? "app" : undefined), readRunOptions(), flags);
+      ? runCommand(
+          isApp ? "app" : "register",
+          { ...readRunOptions(), schedule: workload },
+          flags,
+          toleratesShared,
+        )
+      : runCommand(workload ?? (isApp ? "app" : undefined), readRunOptions(), flags, toleratesShared);
   });
 }
 
@@ -133,7 +139,12 @@ function scheduleIn({ schedule }: RunOptions, results: string): RunOptions {
 const spell = (name: string): string =>
   name === "path" ? `--schedule ${pathPrefix}NAME` : flagOfOption(name);
 
-async function runCommand(workload: string | undefined, options: RunOptions, flags: RunFlags): Promise<void> {
+async function runCommand(
+  workload: string | undefined,
+  options: RunOptions,
+  flags: RunFlags,
+  toleratesShared: boolean,
+): Promise<void> {
   const { results } = flags;
   const progress = await makeProgress(flags);
   const spec = parseRunSpec(workload, { ...options, ...scheduleIn(options, results) }, spell);
@@ -156,7 +167,7 @@ async function runCommand(workload: string | undefined, options: RunOptions, fla
 
   const perform = await prepare(spec, progress);
   const result = await withInterruption(
-    (signal) => perform({ results, progress, signal }),
+    (signal) => perform({ results, progress, signal, toleratesShared }),
     progress.note,
     runsUntilStopped(spec) ? "checking what was recorded" : undefined,
   );

@@ -35,8 +35,10 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   const shortWhere = where.replaceAll(/^zookeeper |with /g, "");
   const id = jobId(name, shortWhere, ...size, spec.path ?? faults.replaceAll(",", "+"), String(seed));
 
-  const common = { id, topic: { kind: "run", name, where, faults, seed }, words: wordsOfRun(spec) } as const;
-  const needs = runKindOf(spec).needs(spec);
+  const kind = runKindOf(spec);
+  const words = [...wordsOfRun(spec), ...(kind.wordsInNight?.(spec) ?? [])];
+  const common = { id, topic: { kind: "run", name, where, faults, seed }, words } as const;
+  const needs = kind.needs(spec);
   return { ...common, ...needs, limitMs: limitMs ?? limitMarginMs + 2 * needs.expectedMs };
 }
 

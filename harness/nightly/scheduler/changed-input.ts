@@ -1,6 +1,6 @@
 import { type Stats, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { connectEngine, findImage } from "../../../clusters/index.ts";
+import { checkoutOf, connectEngine, findImage, sourcesOf } from "../../../clusters/index.ts";
 import { splitModuleName } from "../../io/terminal/names.ts";
 import { isModule } from "../../../model/command-words.ts";
 import { type Job, optionOfJob } from "../plan/job.ts";
@@ -23,7 +23,7 @@ export async function changedInput({
   const builds = new Set(jobs.flatMap((job) => optionOfJob(job, "--distribution") ?? []));
   const modules = new Set(jobs.flatMap((job) => [job.words[1], optionOfJob(job, "--variant")]));
   const imported = await Promise.all([...modules].map(importsOf));
-  const changedFile = [...files, ...imported.flat(), ...[...builds].flatMap(jarsBelow)].find(hasChanged);
+  const changedFile = [...files, ...imported.flat(), ...[...builds].flatMap(filesOfBuild)].find(hasChanged);
   if (changedFile !== undefined) return changedFile;
   const storedIds = new Map(images.map(({ name, id }) => [name, id]));
   // A pull changes no time of an image. But one that a job had to pull has no stored id.
@@ -74,8 +74,10 @@ async function importsOf(name: string | undefined): Promise<readonly string[]> {
   return (await bundleModule(file, "").catch(() => ({ files: [file] }))).files;
 }
 
-function jarsBelow(folder: string): readonly string[] {
+function filesOfBuild(folder: string): readonly string[] {
+  const checkout = checkoutOf(folder);
+  if (checkout !== undefined) return sourcesOf(checkout).map((path) => join(checkout, path));
   if (statOf(folder)?.isDirectory() !== true) return [];
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
-  return names.filter((name) => name.endsWith(".jar")).map((name) => join(folder, name));
+  return names.filter((name) => /\.(jar|class)$/.test(name)).map((name) => join(folder, name));
 }

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { javaVersions } from "../../../clusters/index.ts";
-import { defaultRelease, previousRelease, serverDefectNamed } from "../../../model/index.ts";
+import { defaultRelease, namesRelease, previousRelease, serverDefectNamed } from "../../../model/index.ts";
 import { readConfiguration } from "../option-files.ts";
 import {
   type Assignments,
@@ -119,7 +119,7 @@ export class ServerOptions {
   readonly distribution: RunOption<string | undefined> = {
     ...text("path"),
     group: "Servers",
-    help: "your own build, instead of a release: a binary tarball, its folder, or its jars (docs/builds.md)",
+    help: "your own build, instead of a release: a checkout, a binary tarball, or a folder of jars or classes (docs/builds.md)",
     clusters: zookeeperInDocker,
   };
   readonly java: RunOption<number | undefined> = {
@@ -130,10 +130,10 @@ export class ServerOptions {
     clusters: zookeeperInDocker,
   };
   readonly baseline: RunOption<string | undefined> = {
-    ...text("version", oneRelease),
+    ...text("version"),
     group: "Servers",
-    help: "the stock release that your build is compared with if it fails (default: the one that its jars name)",
-    isHarmless: true,
+    help: "the release that your build is compared with, or among peers a build or a Git revision (default: the commit before the change, or the release that its jars name)",
+    isHarmless: (value) => namesRelease(String(value)),
     clusters: zookeeperInDocker,
   };
   readonly fixed: RunOption<string | undefined> = {

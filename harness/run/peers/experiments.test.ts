@@ -49,18 +49,21 @@ async function judge({
   release = defaultRelease,
   kind = "wrong-packet",
   fixed,
+  toleratesShared,
 }) {
   const stock = fakeServer(release, kind, baseline);
   const latest = release === defaultRelease ? stock : fakeServer(defaultRelease, kind, newest);
   const servers = {
     build: { release, patches: [] },
+    baselineName: release,
     isOwn: own !== undefined,
     play: (own === undefined ? stock : fakeServer(release, kind, own)).play,
     baseline: async () => stock,
     newest: async () => latest,
   };
-  const campaign = new Campaign(servers, { fixed });
+  const campaign = new Campaign(servers, { fixed }, toleratesShared);
   await campaign.play(episode);
+  if (toleratesShared) await campaign.play(episode);
   const { record } = campaign.findings();
   const [failure] = record.failures;
   const checked = await checkEvidence({
@@ -121,4 +124,17 @@ test.each([
   ["a race that a patch seems to remove once", { baseline: (_, number) => number !== 3 }, { exit: 1 }],
 ])("%s", async (_, servers, expected) => {
   expect(await judge(servers)).toEqual(expected);
+});
+
+/** Each plays a second episode, which passes unless the build always deviates. */
+test.each([
+  ["a build that is no worse than its baseline", { own: onlyIn(1), baseline: without("kept-ack") }, 0],
+  ["a failure of both that no defect explains", { own: onlyIn(1), baseline: always }, 0],
+  ["a build that is worse than its baseline", { own: always, baseline: never }, 1],
+  ["a fix that does not work", { own: onlyIn(1), baseline: without("kept-ack"), fixed: "kept-ack" }, 1],
+  ["a fix of another defect", { own: onlyIn(1), baseline: without("kept-ack"), fixed: "unlinked-log" }, 0],
+  ["two builds that pass no episode", { own: always, baseline: always }, 2],
+  ["a stock release, which is its own baseline", { baseline: without("kept-ack") }, 3],
+])("if only what is worse counts: %s", async (_, servers, exit) => {
+  expect(await judge({ ...servers, toleratesShared: true })).toMatchObject({ exit });
 });

@@ -4,14 +4,13 @@ import { type Played, firstDifference, transcriptOf } from "../../../clusters/pe
 import { type ServerDefect, defaultRelease, hasDefect, serverDefects } from "../../../model/index.ts";
 import { signatureOf } from "../../../model/peers/index.ts";
 import { type Blame, type Failure, type Try, blameOf, compare, repeat } from "../experiment/index.ts";
+import type { Explanation } from "./failures.ts";
 import { type Control, type Servers, rulesOf } from "./servers.ts";
 
 /*
  * Whose bug a deviation is (../experiment). The episode is played again: on the baseline, on the same server, and on
  * the baseline with one patch at a time. For a defect that a later release has fixed, the newest release is the patch.
  */
-
-type Explanation = Pick<EpisodeFailure, "causes" | "baseline" | "isUnrepeated">;
 
 /** What may remove a deviation. */
 interface Remedy {
@@ -25,7 +24,7 @@ interface Remedy {
 const triesMax = 4;
 const triesOnBuild = 2;
 
-type ServersToAsk = Pick<Servers, "build" | "isOwn" | "play" | "baseline" | "newest">;
+type ServersToAsk = Pick<Servers, "build" | "isOwn" | "baselineName" | "play" | "baseline" | "newest">;
 
 /** An episode that has ended with a deviation. */
 class FailedEpisode implements Failure<Remedy> {
@@ -93,17 +92,17 @@ export class Experiments {
   async explain(played: Played): Promise<Explanation> {
     const successes = this.#successes.getOrInsert(signatureOf(played.deviation!), new Map());
     const failed = new FailedEpisode(played, this.#servers, successes);
-    const { isOwn } = this.#servers;
+    const { isOwn, baselineName } = this.#servers;
     const { release } = (await this.#servers.baseline()).build;
     const answers = await compare(failed);
     const isShared = answers.onBaseline === "present";
-    const causes = isShared ? await this.#causesOf(failed) : [];
+    const causes = isShared ? this.#unlessFixed(await this.#causesOf(failed)) : [];
 
-    const shared = isOwn && isShared ? { baseline: { release, fails: true } } : {};
+    const shared = isOwn && isShared ? { baseline: { release: baselineName, fails: true } } : {};
     // No experiment can tell. A stock release still must not fail for the race of a defect that it has.
-    const likely = isOwn ? [] : this.#namesOf(played, fixesOf(release, played));
+    const likely = isOwn ? [] : this.#unlessFixed(namesOf(played, fixesOf(release, played)));
     const explanations: { readonly [blame in Blame]: Explanation } = {
-      yours: { baseline: { release, fails: false } },
+      yours: { baseline: { release: baselineName, fails: false } },
       known: { ...shared, causes },
       new: shared,
       unrepeated: { isUnrepeated: true, ...(likely.length > 0 && { causes: likely }) },
@@ -116,9 +115,7 @@ export class Experiments {
     for await (const remedy of this.#remediesFor(failed, await this.#servers.baseline())) {
       if ((await repeat(failed, remedy)) !== "absent") continue;
       failed.successes.set(remedy.key, (failed.successes.get(remedy.key) ?? 0) + 1);
-      return remedy.key === someKnownDefect
-        ? [someKnownDefect]
-        : this.#namesOf(failed.played, remedy.defects);
+      return remedy.key === someKnownDefect ? [someKnownDefect] : namesOf(failed.played, remedy.defects);
     }
     return [];
   }
@@ -164,28 +161,39 @@ export class Experiments {
     return { key, defects, play };
   }
 
-  /** Those that are known to show in this way, if any are. */
-  #namesOf(failed: Played, defects: readonly ServerDefect[]): readonly string[] {
-    const showing = defects.filter((defect) => shows(defect, failed));
-    return (showing.length > 0 ? showing : defects)
-      .map(({ id }) => id)
-      .filter((id) => !this.#fixed.includes(id));
+  #unlessFixed(ids: readonly string[]): readonly string[] {
+    return ids.filter((id) => !this.#fixed.includes(id));
+  }
+
+  /** Plays an episode on the baseline, with the patches that the build has. */
+  async onBaseline({ episode }: Played): Promise<Played> {
+    return (await this.#servers.baseline()).play(episode, rulesOf(this.#servers.build.patches));
+  }
+
+  /** The causes of a deviation of the baseline, which may be unknown. Undefined unless the build has repaired it. */
+  async repair(ofBaseline: Played): Promise<Explanation | undefined> {
+    const failed = new FailedEpisode(ofBaseline, this.#servers, new Map());
+    if (ofBaseline.skipped.length > 0 || (await repeat(failed, "baseline")) !== "present") return undefined;
+    if ((await repeat(failed, "build")) !== "absent") return undefined;
+    const causes = await this.#causesOf(failed);
+    return {
+      baseline: { release: this.#servers.baselineName, fails: true },
+      ...(causes.length > 0 && { causes }),
+    };
   }
 
   /** The first line in which the baseline differs in an episode that has passed, if both repeat themselves. */
   async difference(
     played: Played,
+    ofBaseline: Played,
   ): Promise<(Omit<EpisodeFailure, "count"> & { readonly signature: string }) | undefined> {
-    const baseline = await this.#servers.baseline();
     const { episode } = played;
-    const onBaseline = async () =>
-      transcriptOf(await baseline.play(episode, rulesOf(this.#servers.build.patches)));
-    const [own, stock] = [transcriptOf(played), await onBaseline()];
+    const [own, stock] = [transcriptOf(played), transcriptOf(ofBaseline)];
     const found = firstDifference(own, stock);
     if (found === undefined) return undefined;
     for (let tries = 1; tries < triesMax; tries++) {
-      const [again, stockAgain] = await Promise.all([this.#servers.play(episode), onBaseline()]);
-      if (!isDeepStrictEqual([transcriptOf(again), stockAgain], [own, stock])) return undefined;
+      const again = await Promise.all([this.#servers.play(episode), this.onBaseline(played)]);
+      if (!isDeepStrictEqual(again.map(transcriptOf), [own, stock])) return undefined;
     }
     const { step, deviation } = found;
     const upToStep = { ...episode, moves: episode.moves.slice(0, step) };
@@ -195,7 +203,7 @@ export class Experiments {
       saw: deviation.saw,
       allowed: deviation.allowed,
       episode: upToStep,
-      baseline: { release: baseline.build.release, fails: false },
+      baseline: { release: this.#servers.baselineName, fails: false },
     };
   }
 }
@@ -213,6 +221,12 @@ async function bisect<T>(
     else tooFew = count;
   }
   return all.slice(0, enough);
+}
+
+/** Those that are known to show in this way, if any are. */
+function namesOf(failed: Played, defects: readonly ServerDefect[]): readonly string[] {
+  const showing = defects.filter((defect) => shows(defect, failed));
+  return (showing.length > 0 ? showing : defects).map(({ id }) => id);
 }
 
 function likeliestFirst(

@@ -1,6 +1,6 @@
 import type { EpisodeFailure } from "../../../checkers/index.ts";
-import { hasTool } from "../../../clusters/index.ts";
-import { canRunAmongPeers } from "../../../model/index.ts";
+import { checkoutOf, hasTool, versionOfCheckout } from "../../../clusters/index.ts";
+import { canRunAmongPeers, defaultRelease, knownRelease } from "../../../model/index.ts";
 import type { RunKind } from "../run-kind.ts";
 import { graceMs } from "../workload-kind.ts";
 
@@ -54,6 +54,13 @@ export const episodes: RunKind = {
   keptFile: keptEpisodesFile,
   // `replay` knows only a run's first episode, so the others need a run of their own.
   shrinkMs: 30_000,
+  // A night asks about the whole build, and not about its last change.
+  wordsInNight({ baseline, distribution }) {
+    const checkout =
+      baseline === undefined && distribution !== undefined ? checkoutOf(distribution) : undefined;
+    const release = checkout && (knownRelease(versionOfCheckout(checkout)) ?? defaultRelease);
+    return ["--known-defects", "fail", ...(release === undefined ? [] : ["--baseline", release])];
+  },
   supports: canRunAmongPeers,
   heapBytes: () => 0,
   needs: ({ time }) => ({

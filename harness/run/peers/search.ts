@@ -5,6 +5,7 @@ import { type Episode, signatureOf } from "../../../model/peers/index.ts";
 import type { RunEnvironment } from "../run-kind.ts";
 import type { RunSpec } from "../spec.ts";
 import { Experiments } from "./experiments.ts";
+import { Failures } from "./failures.ts";
 import { titleOf } from "./kind.ts";
 import type { Servers } from "./servers.ts";
 import { modelSituations } from "./situations.ts";
@@ -20,17 +21,18 @@ const differencesMax = 3;
 /** The comparison with the baseline doubles the work, so only one in this many episodes has it. */
 const comparedOneIn = 2;
 
-/** The worst come first. */
-function rankOf({ causes, isUnrepeated }: EpisodeFailure): number {
-  return causes !== undefined ? 2 : Number(isUnrepeated === true);
-}
-
 /** Plays episodes, and explains those that fail. */
 export class Campaign {
   readonly experiments: Experiments;
   readonly #servers: Servers;
   readonly #startMs = performance.now();
-  readonly #failures = new Map<string, { readonly failure: EpisodeFailure; readonly played: Played }>();
+  readonly #hasFixes: boolean;
+  readonly #toleratesShared: boolean;
+  readonly #failures = new Failures();
+  readonly #shared = new Failures();
+  readonly #repaired = new Failures();
+  /** The signatures of the baseline's deviations that the build seemed to lack. Each is examined once. */
+  readonly #examined = new Set<string>();
   readonly #differences = new Map<string, EpisodeFailure>();
   #passed: Played | undefined;
   #unsupported: Played | undefined;
@@ -40,8 +42,10 @@ export class Campaign {
   #synchronizations = 0;
   #snapshotsAhead = 0;
 
-  constructor(servers: Servers, spec: RunSpec) {
+  constructor(servers: Servers, spec: RunSpec, toleratesShared: boolean = false) {
     this.#servers = servers;
+    this.#hasFixes = spec.fixed !== undefined;
+    this.#toleratesShared = toleratesShared;
     this.experiments = new Experiments(servers, defectIdsIn(spec.fixed ?? ""));
   }
 
@@ -50,9 +54,7 @@ export class Campaign {
   }
 
   get failures(): readonly EpisodeFailure[] {
-    return [...this.#failures.values()]
-      .map(({ failure }) => failure)
-      .toSorted((a, b) => rankOf(a) - rankOf(b));
+    return this.#failures.all;
   }
 
   async play(episode: Episode, continuation?: Continuation): Promise<Played> {
@@ -69,29 +71,26 @@ export class Campaign {
   }
 
   async #noteFailure(played: Played): Promise<void> {
-    const { kind, saw, allowed } = played.deviation!;
-    const found = {
-      kind,
-      saw,
-      allowed,
-      episode: played.episode,
-      count: 1,
-      ...(await this.experiments.explain(played)),
-    };
-    const earlier = this.#failures.get(titleOf(found));
-    const isBetter =
-      earlier === undefined ||
-      (rankOf(found) - rankOf(earlier.failure) || played.steps.length - earlier.played.steps.length) < 0;
-    const kept = isBetter ? { failure: found, played } : earlier;
-    this.#failures.set(titleOf(found), {
-      ...kept,
-      failure: { ...kept.failure, count: (earlier?.failure.count ?? 0) + 1 },
-    });
+    const explanation = await this.experiments.explain(played);
+    // Without a cause, it may be the very defect that the build claims to have fixed.
+    const isTolerable =
+      explanation.baseline?.fails === true && (explanation.causes !== undefined || !this.#hasFixes);
+    (this.#toleratesShared && isTolerable ? this.#shared : this.#failures).add(played, explanation);
+  }
+
+  async #noteRepair(ofBaseline: Played): Promise<void> {
+    const signature = signatureOf(ofBaseline.deviation!);
+    if (this.#examined.has(signature)) return;
+    this.#examined.add(signature);
+    const explanation = await this.experiments.repair(ofBaseline);
+    if (explanation !== undefined) this.#repaired.add(ofBaseline, explanation);
   }
 
   async compare(played: Played): Promise<void> {
     if (this.#differences.size >= differencesMax || this.#episodes % comparedOneIn !== 0) return;
-    const found = await this.experiments.difference(played);
+    const ofBaseline = await this.experiments.onBaseline(played);
+    if (ofBaseline.deviation !== undefined) return this.#noteRepair(ofBaseline);
+    const found = await this.experiments.difference(played, ofBaseline);
     if (found === undefined) return;
     const { signature: key, ...difference } = found;
     const earlier = this.#differences.get(key) ?? { ...difference, count: 0 };
@@ -99,8 +98,7 @@ export class Campaign {
   }
 
   get #shown(): Played {
-    const [worst] = this.failures;
-    return (worst && this.#failures.get(titleOf(worst))!.played) ?? this.#unsupported ?? this.#passed!;
+    return this.#failures.worst ?? this.#unsupported ?? this.#passed ?? this.#shared.worst!;
   }
 
   /** Repeats the episode that the run will store, for the server's log. */
@@ -117,14 +115,23 @@ export class Campaign {
   findings(situations?: EpisodesRecord["situations"]): Findings {
     const { failures } = this;
     const shown = this.#logged.get(this.#shown) ?? this.#shown;
-    const unsupported = this.#unsupported?.unsupported;
+    const [shared, repaired] = [this.#shared.all, this.#repaired.all];
+    const hasOnlyShared = this.#shown === this.#shared.worst;
+    const unsupported = hasOnlyShared
+      ? "every episode fails, as on the baseline"
+      : this.#unsupported?.unsupported;
     const counts = {
       episodes: this.#episodes,
       synchronizations: this.#synchronizations,
       snapshotsAhead: this.#snapshotsAhead,
       playedMs: Math.round(this.elapsedMs),
     };
-    const optional = { ...(situations && { situations }), ...(unsupported !== undefined && { unsupported }) };
+    const optional = {
+      ...(situations && { situations }),
+      ...(shared.length > 0 && { shared }),
+      ...(repaired.length > 0 && { repaired }),
+      ...(unsupported !== undefined && { unsupported }),
+    };
     return {
       record: {
         episode: shown.episode,
@@ -150,11 +157,11 @@ function longer(played: Played, other: Played | undefined): Played {
 export async function search(
   servers: Servers,
   spec: RunSpec,
-  { results, progress, signal }: RunEnvironment,
+  { results, progress, signal, toleratesShared }: RunEnvironment,
   store: (findings: Findings) => void,
 ): Promise<Findings> {
   progress.note(`seed ${spec.seed}`);
-  const campaign = new Campaign(servers, spec);
+  const campaign = new Campaign(servers, spec, toleratesShared);
   // The JVMs load meanwhile.
   await Promise.all([servers.tested(), servers.isOwn && servers.baseline()]);
   const steering = new Steering(await modelSituations(), spec.seed, results, progress.note);
@@ -174,7 +181,7 @@ export async function search(
     steering.note(played);
     if (servers.isOwn && played.deviation === undefined) await campaign.compare(played);
     // What has been printed must survive kill -9.
-    if (played.deviation !== undefined) store(keep());
+    if (played.deviation !== undefined && campaign.failures.length > 0) store(keep());
     for (const title of campaign.failures.map(titleOf))
       if (!named.has(title) && named.add(title))
         progress.note(`${title}, after ${Math.round(campaign.elapsedMs / 1000)} s`);

@@ -14,8 +14,9 @@ import { findMutant } from "../../schedules/mutant-files.ts";
 import { patchRulesOf, readRules } from "../clusters.ts";
 import { chooseBaseline } from "../experiment/index.ts";
 import type { RunSpec } from "../spec.ts";
+import { type BaselineBuild, baselineBuildOf } from "./baseline.ts";
 
-/** A stock release with all its patches, of which each episode turns on some. */
+/** A baseline with all its patches, of which each episode turns on some. */
 export class Control {
   readonly build: PeersBuild;
   readonly #host: Host;
@@ -43,9 +44,11 @@ export class Servers {
   readonly build: PeersBuild;
   /** False if the tested server is the baseline itself. */
   readonly isOwn: boolean;
+  /** A release, a commit, or the name of a build. */
+  readonly baselineName: string;
   readonly settings: Host["settings"];
   readonly #spec: RunSpec;
-  readonly #baseline: string;
+  readonly #baselineBuild: string | undefined;
   readonly #progress: (line: string) => void;
   readonly #hosts: Host[] = [];
   readonly #controls = new Map<string, Promise<Control>>();
@@ -54,18 +57,23 @@ export class Servers {
   /** Throws InputError and OperationError. */
   static async prepare(spec: RunSpec, progress: (line: string) => void): Promise<Servers> {
     const { release, distribution, image } = spec;
-    return new Servers(
-      spec,
-      await prepareBuild({ release, distribution, image, patches: patchRulesOf(spec), progress }),
-      progress,
-    );
+    const baseline = await baselineBuildOf(spec);
+    const patches = patchRulesOf(spec);
+    const build = await prepareBuild({ release, distribution, image, baseline, patches, progress });
+    return new Servers(spec, build, baseline, progress);
   }
 
-  private constructor(spec: RunSpec, build: PeersBuild, progress: (line: string) => void) {
+  private constructor(
+    spec: RunSpec,
+    build: PeersBuild,
+    baseline: BaselineBuild | undefined,
+    progress: (line: string) => void,
+  ) {
     this.build = build;
-    this.#baseline = chooseBaseline(spec.baseline, build.release)!;
+    this.baselineName = baseline?.name ?? chooseBaseline(spec.baseline, build.release)!;
+    this.#baselineBuild = baseline?.distribution;
     this.isOwn =
-      !build.isStock || (spec.mutant ?? spec.ownPatch) !== undefined || this.#baseline !== build.release;
+      !build.isStock || (spec.mutant ?? spec.ownPatch) !== undefined || this.baselineName !== build.release;
     this.settings = { ...parseSettings(spec.config?.join("\n") ?? "", "--config"), ...spec.set };
     this.#spec = spec;
     this.#progress = progress;
@@ -93,17 +101,20 @@ export class Servers {
   }
 
   baseline(): Promise<Control> {
-    return this.#control(this.#baseline);
+    return this.#control(this.baselineName, this.#baselineBuild);
   }
 
   newest(): Promise<Control> {
     return this.#control(defaultRelease);
   }
 
-  #control(release: string): Promise<Control> {
-    return this.#controls.getOrInsertComputed(release, async () => {
+  /** Without a `distribution`, the name is a release. */
+  #control(name: string, distribution?: string): Promise<Control> {
+    return this.#controls.getOrInsertComputed(distribution ?? name, async () => {
       const build = await prepareBuild({
-        release,
+        release: name,
+        distribution,
+        isControl: true,
         patches: patchRulesOf({ patches: "all" }),
         progress: this.#progress,
       });
