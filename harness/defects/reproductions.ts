@@ -1,4 +1,4 @@
-import { basename } from "node:path";
+import { basename, resolve } from "node:path";
 import {
   type Defect,
   InputError,
@@ -85,5 +85,5 @@ export function nameOfBuild({
   image,
   distribution,
 }: Pick<RunOptions, "image" | "distribution">): string | undefined {
-  return image ?? (distribution === undefined ? undefined : basename(distribution));
+  return image ?? (distribution === undefined ? undefined : basename(resolve(distribution)));
 }

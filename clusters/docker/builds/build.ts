@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { basename, isAbsolute } from "node:path";
+import { basename, isAbsolute, resolve } from "node:path";
 import { prometheusArtifact } from "../../builds/class-path.ts";
 import { librariesMissingIn } from "../images/libraries.ts";
 import { InputError } from "../../../model/errors.ts";
@@ -88,7 +88,7 @@ export function buildOf(
   // These may have a password from the image itself. It must be registered, so that all output redacts it.
   learnSecrets([inForce, jvmFlags]);
   const settings = Object.entries(inForce).map(([name, value]) => [name, String(value)] as const);
-  const name = distribution === undefined ? (image?.toString() ?? null) : basename(distribution);
+  const name = distribution === undefined ? (image?.toString() ?? null) : basename(resolve(distribution));
   return { name, imageIds, settings: Object.fromEntries(settings), jvmFlags: jvmFlagsWith(jvmFlags) };
 }
 

@@ -1,5 +1,5 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import {
   type Played,
   historyOf,
@@ -61,7 +61,7 @@ export function createRun(
         ...membersOf({ servers: 3, observers: [] }),
       },
       build: {
-        name: name === undefined ? null : basename(name),
+        name: name === undefined ? null : basename(resolve(name)),
         imageIds: [],
         settings: Object.fromEntries(
           Object.entries(settings).flatMap(([key, value]) =>
