@@ -4,6 +4,7 @@ import {
   type Json,
   fieldsOf,
   formatCount,
+  inWords,
   plural,
   serverName,
 } from "../../model/index.ts";
@@ -45,6 +46,8 @@ export interface EpisodesRecord {
     readonly of: number;
     readonly unmet: readonly string[];
     readonly hasEachKind: boolean;
+    /** The kinds of synchronization that were not met, each with its role: "observes; TRUNC". */
+    readonly lacking?: readonly string[];
   };
   /** One for each known defect, and one for each other kind. */
   readonly failures: readonly EpisodeFailure[];
@@ -96,6 +99,10 @@ function doubtOf({ unsupported, skipped = [] }: EpisodesRecord): Failure | undef
   );
 }
 
+function describeLacking(kinds: readonly string[]): string {
+  return `${plural(kinds.length, "kind")} of synchronization: ${inWords(kinds.map((kind) => `'${kind}'`))}`;
+}
+
 /** The model has judged each step while it was played. This concludes from what it has found. */
 export function checkEpisodes(record: EpisodesEvidence): Verdict {
   const { episode, episodes, synchronizations, situations, failures, differences } = record;
@@ -115,6 +122,7 @@ export function checkEpisodes(record: EpisodesEvidence): Verdict {
   for (const { count } of record.shared ?? []) tally.add("failures that the baseline shares", count);
   return conclude({
     ...declared("answers-peers"),
+    ...(situations?.lacking && { cover: describeLacking(situations.lacking) }),
     // Only the first is at the end of the stored episode. The others are in episodes of their own.
     findings: [...failures, ...differences].map((each) => ({
       ...findingOf(each, each === failures[0] ? errorIn(record.logs ?? []) : undefined),

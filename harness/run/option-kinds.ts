@@ -1,6 +1,5 @@
 import { InvalidArgumentError } from "commander";
 import { z } from "zod";
-import type { Cluster } from "../../clusters/cluster.ts";
 import type { Json } from "../../model/index.ts";
 import type { RunManifest } from "../../results/index.ts";
 import type { Schedule } from "../schedules/schedule.ts";
@@ -26,7 +25,7 @@ export interface RunOption<Value, Written = NonNullable<Value>> {
   /** `replay` and `shrink` have its flag, so that the user can supply what was redacted. */
   readonly mayHoldSecret?: true;
   /** The kinds of cluster to which it applies; all by default. A kind of run may have its own list. */
-  readonly clusters?: readonly Cluster["kind"][];
+  readonly clusters?: readonly ClusterKind[];
   readonly default?: Written | DerivedDefault<Written>;
   readonly schema: z.ZodType<NonNullable<Value>>;
   /** The inverse of `schema`: turns 60000 back into a form such as "60s". */

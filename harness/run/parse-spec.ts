@@ -97,6 +97,7 @@ function remedy({ clusters }: AnyRunOption, kind: ClusterKind, spell: (name: str
   if (kind === "system") return `leave it out, or leave ${spell("system")} out`;
   if (kind === "connected") return `leave it out, or leave ${spell("connect")} out`;
   if (clusters?.includes("docker") ?? true) return `leave it out, or use ${spell("cluster")} docker`;
+  if (clusters?.includes("peers") === true) return `leave it out, or use ${spell("cluster")} peers`;
   return `leave it out, or use ${spell("connect")}`;
 }
 

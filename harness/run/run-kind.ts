@@ -47,6 +47,8 @@ export interface Comparison {
 /** What a nightly run reserves for a job. */
 export interface JobNeeds {
   readonly expectedMs: number;
+  /** How long it may take on a busy machine, if it has work that its time does not bound. */
+  readonly slowestMs?: number;
   /** How long it may take to end after it was asked to. */
   readonly graceMs: number;
   /** The memory of the job and its servers. */

@@ -77,9 +77,9 @@ export function situationOf(facts: readonly Fact[]): Situation {
   );
 }
 
-/** Its facts up to its DIFF, TRUNC or SNAP, which say in what role that comes. Undefined if it has none. */
+/** Its role, and the DIFF, TRUNC or SNAP that was sent in it. Undefined if none was. */
 export function synchronizationOf(situation: Situation): Situation | undefined {
-  const at = situation.findIndex(({ kind }) => kind === "sync" || kind === "planned-sync");
+  const at = situation.findIndex(({ kind }) => kind === "sync");
   return at < 0 ? undefined : situationOf(situation.slice(0, at + 1));
 }
 

@@ -70,7 +70,16 @@ export const episodesSchema: z.ZodType<EpisodesRecord> = z
     synchronizations: count,
     playedMs: z.number(),
     situations: z
-      .object({ met: count, of: count, unmet: z.array(z.string()), hasEachKind: z.boolean() })
+      .object({
+        met: count,
+        of: count,
+        unmet: z.array(z.string()),
+        hasEachKind: z.boolean(),
+        lacking: z
+          .array(z.string())
+          .describe("the kinds of synchronization that a pass needs, and that were not met")
+          .exactOptional(),
+      })
       .exactOptional(),
     failures: z.array(failureSchema),
     differences: z.array(failureSchema),

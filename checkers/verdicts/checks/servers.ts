@@ -5,7 +5,7 @@ export const serverChecks = {
     source: "zab",
     evidence: "`--cluster peers`",
     cover: "each kind of synchronization in each role",
-    advice: "increase --time",
+    advice: "increase --episodes or --time, unless your settings rule that out",
   },
   "follows-zab": {
     meaning:

@@ -38,8 +38,9 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   const kind = runKindOf(spec);
   const words = [...wordsOfRun(spec), ...(kind.wordsInNight?.(spec) ?? [])];
   const common = { id, topic: { kind: "run", name, where, faults, seed }, words } as const;
-  const needs = kind.needs(spec);
-  return { ...common, ...needs, limitMs: limitMs ?? limitMarginMs + 2 * needs.expectedMs };
+  const { slowestMs = 0, ...needs } = kind.needs(spec);
+  const allowedMs = Math.max(2 * needs.expectedMs, slowestMs);
+  return { ...common, ...needs, limitMs: limitMs ?? limitMarginMs + allowedMs };
 }
 
 function describeServers({ system, connect, image, distribution, release, upgradeTo }: RunSpec): string {

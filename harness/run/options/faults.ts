@@ -17,6 +17,9 @@ import {
   zookeeperInDocker,
 } from "../option-kinds.ts";
 
+/** They take about 50 s on two idle processors. */
+const episodesDefault = 300;
+
 /** The faults of a run, and its time. */
 export class FaultOptions {
   readonly faults: RunOption<string> = {
@@ -54,15 +57,26 @@ export class FaultOptions {
     isHarmless: true,
     clusters: zookeeperInDocker,
   };
+  readonly episodes: RunOption<number | undefined> = {
+    ...wholeNumber(1, 1_000_000),
+    group: "Faults",
+    help: "among peers: play this many episodes, unless the time is up first",
+    isHarmless: true,
+    clusters: ["peers"],
+    default: {
+      described: `${episodesDefault}, unless --time is given`,
+      derive: ({ time }) => (time === undefined ? episodesDefault : undefined),
+    },
+  };
   readonly time: RunOption<number, string> = {
     ...timeSpan,
     group: "Faults",
     help: "duration of the workload, such as 30s or 5m",
     isHarmless: true,
     default: {
-      described: "60s; 90s among peers; at most 30m with systematic faults; until Ctrl-C with --listen",
-      derive({ faults, schedule, listen, app }) {
-        if (faults === "systematic") return "30m";
+      described: "60s; at most 30m among peers and with systematic faults; until Ctrl-C with --listen",
+      derive({ faults, episodes, schedule, listen, app }) {
+        if (faults === "systematic" || episodes !== undefined) return "30m";
         // Faults are drawn beforehand, so they need an end.
         const onlyListens =
           listen !== undefined && app === undefined && faults === "none" && schedule === undefined;

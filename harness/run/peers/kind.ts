@@ -1,11 +1,18 @@
 import type { EpisodeFailure } from "../../../checkers/index.ts";
 import { checkoutOf, hasTool, versionOfCheckout } from "../../../clusters/index.ts";
 import { canRunAmongPeers, defaultRelease, knownRelease } from "../../../model/index.ts";
-import type { RunKind } from "../run-kind.ts";
+import type { JobNeeds, RunKind } from "../run-kind.ts";
+import type { RunSpec } from "../spec.ts";
 import { graceMs } from "../workload-kind.ts";
 
 /** The time to launch the JVMs, and to check the stored episode. */
 const overheadMs = 5000;
+/** The mean time of an episode on two processors: idle ones, and ones that dozens of processes share. */
+const episodeMs = { idle: 150, busy: 3000 };
+/** How many episodes may aim at one kind of synchronization, before the verdict names it as lacking. */
+export const aimsAtKindMax = 8;
+/** Three kinds, in four roles. */
+const coverEpisodesMax = 3 * 4 * aimsAtKindMax;
 /** A search keeps only a few episodes, so its memory does not grow with its time. */
 const processBytes = 768 * 2 ** 20;
 /** The tested server, and the stock ones that repeat its episodes. */
@@ -24,6 +31,7 @@ export const episodes: RunKind = {
   name: "episodes",
   options: [
     "faults",
+    "episodes",
     "time",
     "continue",
     "seed",
@@ -41,7 +49,7 @@ export const episodes: RunKind = {
     "mutant",
     "yes",
   ],
-  defaults: { time: "90s", patches: "all" },
+  defaults: { patches: "all" },
   onlyWorkload: "episodes",
   repeatsBySeed: false,
   comparedCheck: "answers-peers",
@@ -63,12 +71,17 @@ export const episodes: RunKind = {
   },
   supports: canRunAmongPeers,
   heapBytes: () => 0,
-  needs: ({ time }) => ({
-    expectedMs: time + overheadMs,
+  needs: needsOf,
+};
+
+function needsOf({ time, episodes: count = Infinity }: RunSpec): JobNeeds {
+  return {
+    expectedMs: Math.min(time, count * episodeMs.idle) + overheadMs,
+    slowestMs: Math.min(time, count * episodeMs.busy) + coverEpisodesMax * episodeMs.busy,
     graceMs: graceMs.withServers,
     memoryBytes: processBytes + serversBytes,
     processBytes,
     processors: 2,
     usesDocker: !hasTool("java"),
-  }),
-};
+  };
+}

@@ -53,6 +53,10 @@ export class Campaign {
     return performance.now() - this.#startMs;
   }
 
+  get episodes(): number {
+    return this.#episodes;
+  }
+
   get failures(): readonly EpisodeFailure[] {
     return this.#failures.all;
   }
@@ -153,7 +157,10 @@ function longer(played: Played, other: Played | undefined): Played {
     : other;
 }
 
-/** Plays episodes until the time is up, or until one fails for no known reason. `store` gets each failure at once. */
+/**
+ * Plays episodes until their number or the time is used up, or until one fails for no known reason. `store` gets
+ * each failure at once.
+ */
 export async function search(
   servers: Servers,
   spec: RunSpec,
@@ -175,6 +182,10 @@ export async function search(
     );
     return campaign.findings(steering.situations);
   };
+  const spentShare = (): number =>
+    Math.max(campaign.elapsedMs / spec.time, campaign.episodes / (spec.episodes ?? Infinity));
+  // Only a pass needs the cover condition.
+  const needsOvertime = (): boolean => steering.seeksCover && campaign.failures.length === 0;
   do {
     const played = await campaign.play(...steering.next());
     if (played.unsupported !== undefined) break;
@@ -186,9 +197,9 @@ export async function search(
       if (!named.has(title) && named.add(title))
         progress.note(`${title}, after ${Math.round(campaign.elapsedMs / 1000)} s`);
     const { met, of } = steering.situations;
-    progress.update(campaign.elapsedMs / spec.time, `${met} of ${plural(of, "situation")}`);
+    progress.update(Math.min(1, spentShare()), `${met} of ${plural(of, "situation")}`);
   } while (
-    campaign.elapsedMs < spec.time &&
+    (spentShare() < 1 || needsOvertime()) &&
     !signal.aborted &&
     (spec.continue || !campaign.failures.some(isNew))
   );

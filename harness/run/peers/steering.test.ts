@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { Random } from "../../../model/index.ts";
 import { type Episode, type Situation, setups, situationOf } from "../../../model/peers/index.ts";
 import { resultsFolder } from "../../testing/results-folder.ts";
-import { keptEpisodesFile } from "./kind.ts";
+import { aimsAtKindMax, keptEpisodesFile } from "./kind.ts";
 import { Steering, rareFirst } from "./steering.ts";
 
 test("a situation with a rare fact comes before most of those with common facts", () => {
@@ -36,8 +36,38 @@ test("a pass needs each kind of synchronization in each role, but not each situa
     steering.note({ episode, steps: [{ move: undefined, happenings: [], situations: [situation] }] });
     return steering.situations;
   };
-  expect(meet(synced("follows", "crash"))).toMatchObject({ met: 1, of: 3, hasEachKind: false });
+  expect(meet(synced("follows", "crash"))).toMatchObject({
+    met: 1,
+    of: 3,
+    hasEachKind: false,
+    lacking: ["observes; DIFF"],
+  });
   expect(meet(synced("observes", "crash"))).toMatchObject({ met: 2, of: 3, hasEachKind: true });
+});
+
+test("a synchronization that would only follow is no kind of its own", () => {
+  const planned = situationOf([{ kind: "leads" }, { kind: "planned-sync", mode: "TRUNC" }]);
+  const steering = new Steering(new Map([[planned, episode]]), 1, resultsFolder(), () => {});
+  expect([steering.situations.hasEachKind, steering.seeksCover]).toEqual([true, false]);
+});
+
+test.each([
+  ["until it is met", 3, 3, undefined],
+  ["a bounded number of times", Infinity, aimsAtKindMax, ["observes; DIFF"]],
+])("a lacking kind is tried before all other aims, %s", (_, meetingTry, tries, lacking) => {
+  const observing: Episode = { setup: setups[0]!, moves: [{ kind: "loses-power", server: 2 }] };
+  const hard = synced("observes", "crash");
+  const steering = new Steering(new Map([...all, [hard, observing]]), 1, resultsFolder(), () => {});
+  const aims = { follows: 0, observes: 0 };
+  while (steering.seeksCover) {
+    const [next, continuation] = steering.next();
+    expect(continuation).toBeUndefined();
+    const role = next.moves === observing.moves ? "observes" : "follows";
+    const isMet = ++aims[role] === (role === "observes" ? meetingTry : 1);
+    const met = isMet ? [synced(role, "crash")] : [];
+    steering.note({ episode: next, steps: [{ move: undefined, happenings: [], situations: met }] });
+  }
+  expect([aims, steering.situations.lacking]).toEqual([{ follows: 1, observes: tries }, lacking]);
 });
 
 test("the next search begins with an episode that has failed", () => {

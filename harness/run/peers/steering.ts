@@ -10,7 +10,7 @@ import {
   setups,
   synchronizationOf,
 } from "../../../model/peers/index.ts";
-import { keptEpisodesFile } from "./kind.ts";
+import { aimsAtKindMax, keptEpisodesFile } from "./kind.ts";
 import { readKeptEpisodes, writeKeptEpisodes } from "./kept.ts";
 import { situationsIn } from "./situations.ts";
 
@@ -20,8 +20,6 @@ const terms = { afterAim: 2, random: 12 };
 const aimedInRow = 5;
 /** A real server may synchronize in another way than the model expects, and then misses the aim. */
 const aimsMax = 7;
-/** These come first, and end at their aim, so that a short run on a busy machine meets each kind. */
-const aimsOfEachKind = 2;
 
 /** A random order, in which a fact that few situations have comes as early as one that hundreds have. */
 export function rareFirst(situations: readonly Situation[], random: Random): readonly Situation[] {
@@ -40,10 +38,14 @@ interface Aim {
   readonly tries: number;
 }
 
-/** What an episode is for. A search repeats the last one's failures, opens with each kind, and then aims or roams. */
+/**
+ * What an episode is for. A search repeats the last one's failures, meets the cover condition, and then aims or
+ * roams. The cover condition is each kind of synchronization in each role.
+ */
 type Purpose =
   | { readonly is: "repetition"; readonly episode: Episode }
-  | { readonly is: "opening" | "aimed"; readonly aim: Aim }
+  | { readonly is: "cover"; readonly situation: Situation }
+  | { readonly is: "aimed"; readonly aim: Aim }
   | { readonly is: "random" };
 
 /** Chooses each episode: toward a situation that has not been met, or at random. */
@@ -57,7 +59,10 @@ export class Steering {
   readonly #seed: number;
   /** A queue. An aim goes back to its end, in case it is missed. */
   readonly #aims: Aim[];
-  readonly #openingLength: number;
+  /** The kinds of synchronization that have not been met. */
+  readonly #lacking: Set<Situation>;
+  /** A queue of situations that have those kinds. The kinds take turns. */
+  #coverAims: readonly Situation[];
   /** The number of the current episode, from 1, and its purpose. */
   #count = 0;
   #purpose: Purpose = { is: "random" };
@@ -77,19 +82,30 @@ export class Steering {
       if (situation !== undefined && all.has(situation)) this.#kept.set(situation, episode);
       else this.#failed.push(episode);
     const shuffled = rareFirst([...all.keys()], this.#random);
-    const byKind = Map.groupBy(shuffled, synchronizationOf);
-    const opening = [...byKind.values()].flatMap((ofKind) => ofKind.slice(0, aimsOfEachKind));
-    this.#openingLength = opening.length;
-    this.#aims = [...new Set([...opening, ...shuffled])].map((situation) => ({ situation, tries: 0 }));
+    this.#aims = shuffled.map((situation) => ({ situation, tries: 0 }));
+    const synchronized = shuffled.filter((situation) => synchronizationOf(situation) !== undefined);
+    const byKind = Map.groupBy(synchronized, (situation) => synchronizationOf(situation)!);
+    this.#lacking = new Set(byKind.keys());
+    this.#coverAims = Array.from({ length: aimsAtKindMax }, (_, turn) =>
+      [...byKind.values()].map((ofKind) => ofKind[turn % ofKind.length]!),
+    ).flat();
   }
 
-  /** A pass needs each kind of synchronization in each role. */
   get situations(): NonNullable<EpisodesRecord["situations"]> {
     const unmet = [...this.#all.keys()].filter((situation) => !this.#met.has(situation));
-    const kindsMet = new Set(this.#met.values().map(synchronizationOf));
-    const hasEachKind = unmet.every((situation) => kindsMet.has(synchronizationOf(situation)));
-    const of = this.#all.size;
-    return { met: of - unmet.length, of, unmet: unmet.map(describeSituation).toSorted(), hasEachKind };
+    const lacking = [...this.#lacking].map(describeSituation).toSorted();
+    return {
+      met: this.#all.size - unmet.length,
+      of: this.#all.size,
+      unmet: unmet.map(describeSituation).toSorted(),
+      hasEachKind: lacking.length === 0,
+      ...(lacking.length > 0 && { lacking }),
+    };
+  }
+
+  /** True while a kind of synchronization is lacking, and has tries left. */
+  get seeksCover(): boolean {
+    return this.#coverAims.length > 0;
   }
 
   next(): readonly [Episode, Continuation?] {
@@ -98,9 +114,9 @@ export class Steering {
     switch (purpose.is) {
       case "repetition":
         return [purpose.episode];
-      case "opening":
+      case "cover":
         // The settings of a second try give just the synchronization that the model expects.
-        return [this.#aimingAt({ ...purpose.aim, tries: 1 })];
+        return [this.#aimingAt({ situation: purpose.situation, tries: 1 })];
       case "aimed":
         return [this.#aimingAt(purpose.aim), { seed, terms: terms.afterAim }];
       case "random":
@@ -111,10 +127,11 @@ export class Steering {
   #nextPurpose(): Purpose {
     const episode = this.#failed.shift();
     if (episode !== undefined) return { is: "repetition", episode };
-    const isOpening = this.#count <= this.#openingLength;
-    const isTurnOfRandom = !isOpening && this.#count % (aimedInRow + 1) === 1;
-    const aim = isTurnOfRandom ? undefined : this.#nextAim();
-    return aim === undefined ? { is: "random" } : { is: isOpening ? "opening" : "aimed", aim };
+    const [situation, ...later] = this.#coverAims;
+    this.#coverAims = later;
+    if (situation !== undefined) return { is: "cover", situation };
+    const aim = this.#count % (aimedInRow + 1) === 1 ? undefined : this.#nextAim();
+    return aim === undefined ? { is: "random" } : { is: "aimed", aim };
   }
 
   #nextAim(): Aim | undefined {
@@ -159,7 +176,10 @@ export class Steering {
     for (const [situation, episode] of situationsIn(played)) {
       if (!this.#met.has(situation) && missed.has(situation)) this.#kept.set(situation, episode);
       this.#met.add(situation);
+      const kind = synchronizationOf(situation);
+      if (kind !== undefined) this.#lacking.delete(kind);
     }
+    this.#coverAims = this.#coverAims.filter((aim) => this.#lacking.has(synchronizationOf(aim)!));
   }
 
   /** `failures` has an episode for each incident that no known defect explains. */
