@@ -95,7 +95,7 @@ export class Host {
     const folder = (this.#folder = `${this.machine.folder}/${++this.#starts}`);
     await this.machine.write(folder, filesFor(folder));
     Object.assign(jvm, { reports: new Reports(), synced: new Map(synced), survivesFault: false });
-    this.network.reset(jvm);
+    this.network.reset(jvm, String(this.#starts));
     await jvm.tell(...this.#changes.splice(0), `start ${folder}`);
   }
 

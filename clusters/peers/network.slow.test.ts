@@ -14,7 +14,7 @@ async function visit(port: number, text: string): Promise<number> {
   return socket.bytesRead;
 }
 
-test("a stranger at the peers' ports gets no byte, and changes no episode", async () => {
+test("a stranger or an earlier start at the peers' ports gets no byte, and changes no episode", async () => {
   const build = await prepareBuild({ patches: [], progress: () => {} });
   const host = await Host.open(build, { rules: "", settings: {}, jvmFlags: [] });
   onTestFinished(() => host.close());
@@ -35,10 +35,13 @@ test("a stranger at the peers' ports gets no byte, and changes no episode", asyn
   const visits: Promise<number>[] = [];
   const { network } = host;
   const reset = network.reset.bind(network);
-  network.reset = (jvm) => {
-    reset(jvm);
+  network.reset = (jvm, start) => {
+    reset(jvm, start);
+    const ofEarlierStart = `${network.token}${Number(start) - 1};`;
     if (jvm !== undefined)
-      visits.push(...peerPorts.flatMap((port) => texts.map((text) => visit(port, text))));
+      visits.push(
+        ...peerPorts.flatMap((port) => [...texts, ofEarlierStart].map((text) => visit(port, text))),
+      );
   };
   expect(await episodes()).toEqual(alone);
   await host.stop();

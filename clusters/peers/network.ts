@@ -73,6 +73,8 @@ export class Network {
   readonly #sockets = new Set<Duplex>();
   #accepted: { readonly port: number; readonly socket: Duplex }[] = [];
   #jvm: Jvm | undefined;
+  /** The name of the running server's folder, which follows the token. */
+  #start = "";
 
   /** Takes a free block of ports. Throws OperationError. */
   static async open(): Promise<Network> {
@@ -111,7 +113,7 @@ export class Network {
 
   /** The token is one small write, so it arrives whole. A stranger who stays silent goes with the next `reset`. */
   #admit(port: number, socket: Socket, first: Buffer): void {
-    const token = Buffer.from(this.token);
+    const token = Buffer.from(`${this.token}${this.#start};`);
     if (first.length < token.length || !timingSafeEqual(first.subarray(0, token.length), token))
       return void socket.destroy();
     socket.pause().unshift(first.subarray(token.length));
@@ -136,11 +138,15 @@ export class Network {
     return this.#first + 2 * peersMax + ["quorum", "election", "client"].indexOf(kind);
   }
 
-  /** Closes all connections. The next ones are with a server in this JVM. */
-  reset(jvm?: Jvm): void {
+  /**
+   * Closes all connections. The next ones are with this start of a server in this JVM. An earlier start may still be
+   * dialling, and its connection would be taken for the new one's.
+   */
+  reset(jvm?: Jvm, start: string = ""): void {
     for (const socket of this.#sockets) socket.destroy();
     this.#accepted = [];
     this.#jvm = jvm;
+    this.#start = start;
   }
 
   async accept(kind: PortKind, peer: Id): Promise<Wire> {

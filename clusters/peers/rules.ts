@@ -180,15 +180,21 @@ export function drivingRules(release: string): string {
   ].join("\n");
 }
 
-/** Lets the peers at these ports tell the server's connections from a stranger's. Only our user can read the rules. */
+/**
+ * Lets the peers at these ports tell the server's connections from a stranger's, and by the name of its folder from
+ * those of an earlier start. Only our user can read the rules.
+ */
 export function tokenRule(token: string, peerPorts: readonly number[]): string {
   return formatRule({
     name: "a connection to a peer begins with the token",
     className: "java.net.Socket",
     method: "connect(java.net.SocketAddress, int)",
     location: "AT EXIT",
+    bindings: ['start : java.lang.ThreadLocal = linked("start")'],
     condition: `$0.getInetAddress().isLoopbackAddress() && $0.getPort() >= ${Math.min(...peerPorts)} && $0.getPort() <= ${Math.max(...peerPorts)}`,
-    actions: [`$0.getOutputStream().write("${token}".getBytes())`],
+    actions: [
+      `$0.getOutputStream().write(("${token}" + (new java.io.File("" + start.get())).getName() + ";").getBytes())`,
+    ],
   });
 }
 
