@@ -129,8 +129,12 @@ export async function acknowledge(ensemble: Ensemble, link: Link): Promise<void>
   const { learner, received } = link;
   const news = since(link.acknowledged, received);
   if (learner === setup.tested && news.length > 0) {
-    if (tested.gate === "append" || tested.gate === "sync")
-      return server.reach({ at: "gate", gate: tested.gate });
+    if (tested.gate === "append" || tested.gate === "sync") {
+      // A follower may have logged the open proposals at NEWLEADER. Its log thread then gets none of them.
+      const { synced } = await server.files({ written: tested.confirmed, synced: tested.confirmed });
+      if (!contains(synced.history, received)) await server.reach({ at: "gate", gate: tested.gate });
+      return;
+    }
     server.writes(ensemble.tested.armed);
     if (link.isObserver) await server.reach({ at: "logged", history: received });
     if (link.isObserver) await confirm(ensemble, { history: received, least: received });
