@@ -51,6 +51,9 @@ const jvmFlags = [
   "-Xss512k",
   "-Dorg.jboss.byteman.transform.all=true",
   "-Dzookeeper.jmx.log4j.disable=true",
+  // For releases that name no logger. A log without times cannot be checked.
+  "-Dorg.slf4j.simpleLogger.showDateTime=true",
+  "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd HH:mm:ss,SSS",
 ];
 
 /** `report` quotes the JVM. Of that, only the exception's class stays the same from one episode to the next. */
@@ -80,7 +83,7 @@ export class Jvm {
   #answered = 0;
   #rounds = 0;
   #isCold = true;
-  /** A stop stands for the end of a process, which would log nothing more. */
+  /** A stop or an exit stands for the end of a process, which would log nothing more. */
   #isStopped = false;
 
   static async launch(machine: Machine, rules: string, flags: readonly string[]): Promise<Jvm> {
@@ -141,12 +144,17 @@ export class Jvm {
     else if (event === "@proposed") reports.proposed = Number(first);
     else if (event === "@applied") Object.assign(reports, { applied: Number(first) }).applications++;
     else if (event === "@struck") reports.isStruck ||= reports.exit === undefined;
-    else if (event === "@exit") reports.exit ??= line.slice("@exit ".length);
+    else if (event === "@exit") this.#exits(line.slice("@exit ".length));
     else if (event === "@renamed") this.synced.set(first, this.synced.get(second) ?? Infinity);
     else if (event === "@synced") {
       this.synced.set(second, Number(first));
       reports.syncs++;
     }
+  }
+
+  #exits(report: string): void {
+    this.reports.exit ??= report;
+    this.#isStopped = true;
   }
 
   #readLog(line: string): void {

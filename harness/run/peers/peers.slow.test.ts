@@ -96,6 +96,23 @@ describe("a stock server with its patches", () => {
     expect(transcriptOf(played).at(-2)!.map(describeConduct)).toContain("s2>s3 SNAP 2:2");
   });
 
+  test("logs nothing after its exit, which here only ends a thread", async () => {
+    const moves: readonly Move[] = [
+      { kind: "wins-election", server: 3 },
+      { kind: "follows", server: 1, other: 3 },
+      { kind: "peers-exchange" },
+      { kind: "names-leader", server: 1 },
+      { kind: "names-leader", server: 3 },
+      { kind: "disk-fault", server: 2, fault: "disk error", step: 6 },
+      { kind: "exchanges", server: 2, other: 3 },
+    ];
+    (await (await servers()).tested()).logEverything();
+    const { deviation, log } = await (await servers()).play({ setup: setups[0]!, moves });
+    expect(deviation).toBeUndefined();
+    expect(log.join("\n")).toContain("Exiting JVM");
+    expect(log.join("\n")).not.toContain("InternalError");
+  });
+
   test("repeats the messages of an episode", async () => {
     const campaign = new Campaign(await servers(), spec);
     const first = await campaign.play({ setup: setups[0]!, moves: [] }, { seed: "again", terms: 4 });
