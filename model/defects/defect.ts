@@ -68,6 +68,8 @@ export interface ServerDefect extends DefectRecord {
    * only choose among the defects that it removes together.
    */
   readonly deviations?: readonly EpisodeFindingKind[];
+  /** For the deviation `wrong-packet`, which has many causes: the type of that packet, if it is always the same. */
+  readonly wrongPacket?: string;
   /** What a server logs when it hits this defect. */
   readonly logPatterns?: readonly LogSignature[];
   /** Explorations that find it. The model `zookeeper` has a switch for each defect that has one. */

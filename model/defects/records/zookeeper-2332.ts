@@ -8,6 +8,7 @@ export const zookeeper2332: ServerDefect = {
   seenOn: ["3.8.7"],
   method: "FileTxnLog.FileTxnIterator.goToNextLog",
   fixedIn: ["3.9.3"],
+  patch: { rules: "2332", does: "a server deletes the empty logs at the end when it loads its database" },
   mechanisms: [
     { trigger: "disk-error", symptoms: ["refuses-empty-log"] },
     { trigger: "restart", symptoms: ["refuses-empty-log"] },

@@ -9,10 +9,14 @@ export const zookeeper4394: ServerDefect = {
   impact: "lost writes",
   needs: "a write, or the leader's death, while a server joins",
   seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.8.6", "3.9.1", "3.9.2"],
-  deviations: ["hangs-up"],
+  deviations: ["hangs-up", "vote-differs-from-files"],
   method: "Learner.syncWithLeader",
   since: ["3.5.10", "3.6.3", "3.7.0"],
   fixedIn: ["3.9.3"],
+  patch: {
+    rules: "4394",
+    does: "a follower takes such a commit, and reads its files again if its term ends before it serves",
+  },
   mechanisms: [
     selfEvident("commit-without-proposal"),
     { trigger: "vote-without-logged", symptoms: [...lostTransactions, ...surplusTransactions] },

@@ -8,6 +8,7 @@ export const zookeeper4685: ServerDefect = {
   impact: "unavailable",
   needs: "an election while writes wait",
   deviations: ["wrong-packet"],
+  wrongPacket: "ACK",
   method: "Learner.syncWithLeader",
   // They came with the fix of ZOOKEEPER-3911, as 4646 and 4394 did.
   since: ["3.5.10", "3.6.3", "3.7.0"],

@@ -11,6 +11,7 @@ export const zookeeper4712: ServerDefect = {
   deviations: ["vote-differs-from-files", "files-keep-too-much"],
   method: "LearnerZooKeeperServer.shutdown",
   fixedIn: ["3.9.3"],
+  patch: { rules: "4712", does: "a learner waits for the end of its log thread when its term ends" },
   mechanisms: [
     {
       trigger: "log-thread-outlives-term",
