@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { setups } from "../../model/peers/index.ts";
 import { checkEvidence, historyInMemory } from "../evidence/index.ts";
 import { incidentsOf } from "../index.ts";
-import type { EpisodeFailure, EpisodesRecord } from "./episodes.ts";
+import { type EpisodeFailure, type EpisodesRecord, checkEpisodes } from "./episodes.ts";
 
 const move = { kind: "crashes", server: 2 } as const;
 const episode = { setup: setups[0]!, moves: [move] };
@@ -45,4 +45,18 @@ test.each<readonly [string, Partial<EpisodesRecord>, string, readonly string[]]>
     purposes: [{ checks: ["answers-peers"] }],
   });
   expect([outcome, incidentsOf(verdicts).map(({ verdict }) => verdict)]).toEqual([expected, incidents]);
+});
+
+test("the verdict names the kinds of synchronization that were not met", () => {
+  const lacking = ["follows; SNAP", "observes; TRUNC"];
+  const { vacuous, detail } = checkEpisodes({
+    episode,
+    episodes: 10,
+    synchronizations: 50,
+    playedMs: 1000,
+    situations: { ...situations, hasEachKind: false, lacking },
+    failures: [],
+    differences: [],
+  });
+  expect([vacuous, lacking.filter((kind) => detail.includes(kind))]).toEqual([true, lacking]);
 });

@@ -29,6 +29,8 @@ export interface EpisodeFailure {
   readonly causes?: readonly string[];
   /** Whether this stock release does the same. Absent if the server is one itself. */
   readonly baseline?: { readonly release: string; readonly fails: boolean };
+  /** A later release that passes, although no known defect explains why. */
+  readonly passesOn?: string;
   /** It did not come again in several repetitions. */
   readonly isUnrepeated?: true;
 }
@@ -77,14 +79,14 @@ function errorIn(logs: readonly ReadServerLog[]): string | undefined {
 }
 
 function findingOf(
-  { kind, saw, allowed, episode, causes, baseline, isUnrepeated }: EpisodeFailure,
+  { kind, saw, allowed, episode, causes, baseline, passesOn, isUnrepeated }: EpisodeFailure,
   logged: string | undefined,
 ): Finding {
   const server = serverName(episode.setup.tested);
   const step = { step: episode.moves.length, move: describeStep(episode.setup.tested, episode.moves.at(-1)) };
   const isDoubtful = isUnrepeated === true && causes === undefined;
   const severity = kind === "differs-from-baseline" ? "warning" : isDoubtful ? "undecided" : "violation";
-  const details = omitUndefined({ server, ...step, saw, allowed, baseline, isUnrepeated, logged });
+  const details = omitUndefined({ server, ...step, saw, allowed, baseline, passesOn, isUnrepeated, logged });
   return { kind, severity, blame: { all: [server] }, events: [], details, ...(causes && { causes }) };
 }
 

@@ -1,8 +1,8 @@
 import { hasDefect, serverDefect, type KnownIssue } from "../../model/defects/index.ts";
 import { inWords } from "../../model/plural.ts";
 
-/** The cause of a failure that only all fixes and patches together remove, or one whose record does not fit it. */
-export const someKnownDefect = "a known defect";
+/** Runs of 1.2.0 have this cause for a failure that only all fixes and patches together remove. */
+const someKnownDefect = "a known defect";
 
 /** "ZOOKEEPER-4925 (fixed in 3.9.4): A server that ... But the release is unknown.". */
 export function describeIssue(knownIssue: KnownIssue): string {

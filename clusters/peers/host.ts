@@ -72,6 +72,17 @@ export class Host {
     this.setVariable("log", "on");
   }
 
+  /** The same, only for the starts of this action. */
+  async withWholeLog<T>(action: () => Promise<T>): Promise<T> {
+    const wasOn = this.#variables.get("log") === "set log on";
+    this.logEverything();
+    try {
+      return await action();
+    } finally {
+      if (!wasOn) this.setVariable("log", undefined);
+    }
+  }
+
   /** Launches a JVM, unless one is running. */
   async prepare(): Promise<void> {
     if (

@@ -46,6 +46,8 @@ export interface Played {
   /** How often the tolerance "snapshots ahead of their logs" was needed. */
   readonly snapshotsAhead: number;
   readonly log: readonly string[];
+  /** The end of `log`. */
+  readonly logOfLastStep: readonly string[];
   readonly files: FileMap;
   readonly server: RealServer;
 }
@@ -65,8 +67,12 @@ async function drive(
   { setup, moves }: Episode,
   { steps, skipped }: Course,
   continuation?: Continuation,
+  onStep?: () => void,
 ): Promise<void> {
-  const begins = (move?: Move): void => void steps.push({ move, happenings: [], situations: [] });
+  const begins = (move?: Move): void => {
+    steps.push({ move, happenings: [], situations: [] });
+    onStep?.();
+  };
   begins();
   const ensemble = await begin(setup, server);
   const take = async (enabled: Enabled): Promise<void> => {
@@ -111,12 +117,22 @@ export async function play(host: Host, episode: Episode, continuation?: Continua
   host.jvm.log = [];
   for (const name of ["commitLogCount", "snapshotSizeFactor"] as const)
     host.setVariable(name, name in host.settings ? undefined : setup[name]);
-  const end = await drive(server, episode, course, continuation).then(() => ({}), endBy);
+  let earlierLines = 0;
+  const onStep = (): void => void (earlierLines = host.jvm.log.length);
+  const end = await drive(server, episode, course, continuation, onStep).then(() => ({}), endBy);
   const files = await server.image().catch(() => new Map());
-  const log = [...host.jvm.log];
+  const logs = { log: [...host.jvm.log], logOfLastStep: host.jvm.log.slice(earlierLines) };
   await host.stop();
   const snapshotsAhead = server.disk.snapshotsAhead.size;
-  return { episode: episodeOf(episode, course.steps), ...course, snapshotsAhead, log, files, server, ...end };
+  return {
+    episode: episodeOf(episode, course.steps),
+    ...course,
+    snapshotsAhead,
+    ...logs,
+    files,
+    server,
+    ...end,
+  };
 }
 
 function endBy(error: unknown): Pick<Played, "deviation" | "unsupported"> {

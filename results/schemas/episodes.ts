@@ -60,6 +60,10 @@ const failureSchema = z.object({
   count: count.describe("the episodes that ended in this way"),
   causes: z.array(z.string()).describe("the known defects whose patch or fix removes it").exactOptional(),
   baseline: z.object({ release: z.string(), fails: z.boolean() }).exactOptional(),
+  passesOn: z
+    .string()
+    .describe("a later release that passes, although no known defect explains why")
+    .exactOptional(),
   isUnrepeated: z.literal(true).exactOptional(),
 });
 

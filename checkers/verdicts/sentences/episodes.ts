@@ -11,6 +11,7 @@ type Deviated = {
   allowed: string;
   /** What the repetitions on this release or build have shown. */
   baseline?: { release: string; fails: boolean } | undefined;
+  passesOn?: string | undefined;
   isUnrepeated?: boolean | undefined;
   /** An error in the server's log. */
   logged?: string | undefined;
@@ -26,13 +27,15 @@ export function describeBaseline(name: string): string {
 
 function sentence(words: (details: Deviated) => string): (details: Deviated) => string {
   return (details) => {
-    const { server, step, move, baseline, isUnrepeated, logged } = details;
+    const { server, step, move, baseline, passesOn, isUnrepeated, logged } = details;
     const cause = logged === undefined ? "" : `; it had logged ${logged}`;
     const control =
       baseline === undefined
         ? ""
         : `; ${describeBaseline(baseline.release)} ${baseline.fails ? "does the same" : "does not"}`;
-    return `In step ${step}, '${move}', ${server} ${words(details)}${cause}${isUnrepeated === true ? "; that did not repeat" : control}`;
+    const later =
+      passesOn === undefined ? "" : `; ${describeBaseline(passesOn)} passes, but no record names the fix`;
+    return `In step ${step}, '${move}', ${server} ${words(details)}${cause}${isUnrepeated === true ? "; that did not repeat" : control}${later}`;
   };
 }
 

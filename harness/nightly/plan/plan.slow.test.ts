@@ -10,6 +10,7 @@ import type { NightlySummary } from "../../../results/nightly/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { dimensions } from "../../run/dimensions/index.ts";
 import { drawActions } from "../../run/dimensions/styles.ts";
+import { aimsAtKindMax } from "../../run/peers/kind.ts";
 import type { RunOptions } from "../../run/spec.ts";
 import { dockerFamilies, families } from "../../schedules/faults/index.ts";
 import { makeProgram } from "../../main.ts";
@@ -277,6 +278,22 @@ test("releases share the time among peers, each by itself, unless they are too o
   const { amongPeers } = await jobsOfNight({ time: 600_000, release: "3.8.7+3.9.5,3.9.5,3.4.14" });
   expect(amongPeers.map(({ release, time }) => `${release} ${time}`)).toEqual(["3.8.7 30000", "3.9.5 30000"]);
 });
+
+test.each([
+  [{}, { episodes: 300, time: 1_800_000 }, 300],
+  [{ episodes: 1000 }, { episodes: 1000, time: 1_800_000 }, 500],
+  [{ time: "20s" }, { episodes: undefined, time: 20_000 }, 0],
+])(
+  "a job among peers with %j has time for its episodes and its cover condition",
+  async (given, budget, least) => {
+    const plan = await parsePlan({ runs: [{ cluster: "peers", ...given }] }, "plan");
+    const [job] = jobsOf(plan, 1);
+    expect(specOfJob(plan, job!)).toMatchObject(budget);
+    await accepted(job!.words);
+    // With dozens of busy processes, an episode takes up to 3 s, and the JVMs need minutes to start.
+    expect(job!.limitMs).toBeGreaterThan((least + 11 * aimsAtKindMax) * 3000 + 240_000);
+  },
+);
 
 test("a plan of the user's can have runs among peers, and paths of the model", async () => {
   const path = { workloads: ["register"], cluster: "docker", path: "truncation", seeds: [1] };

@@ -25,7 +25,7 @@ const without =
     !needed.every((patch) => rules.includes(patch));
 
 /** `deviates` gets the patches that are on, and the number of the play. It may also answer "unsupported". */
-function fakeServer(release, kind, deviates) {
+function fakeServer(release, kind, deviates, { logs = [], seen = { kind: "nothing" } } = {}) {
   let plays = 0;
   const play = async (_, rules) => {
     const result = deviates(rules ?? [], ++plays);
@@ -33,9 +33,10 @@ function fakeServer(release, kind, deviates) {
       episode,
       steps: [{ happenings: [], situations: [] }],
       skipped: [],
+      logOfLastStep: logs,
       files: new Map(),
       snapshotsAhead: 0,
-      ...(result === true && { deviation: new Deviation(kind, { kind: "nothing" }, { kind: "service" }) }),
+      ...(result === true && { deviation: new Deviation(kind, seen, { kind: "service" }) }),
       ...(result === "unsupported" && { unsupported: "an unknown packet" }),
     };
   };
@@ -48,16 +49,19 @@ async function judge({
   newest = baseline,
   release = defaultRelease,
   kind = "wrong-packet",
+  logs,
+  seen,
   fixed,
   toleratesShared,
 }) {
-  const stock = fakeServer(release, kind, baseline);
+  const stock = fakeServer(release, kind, baseline, { logs, seen });
   const latest = release === defaultRelease ? stock : fakeServer(defaultRelease, kind, newest);
   const servers = {
     build: { release, patches: [] },
     baselineName: release,
     isOwn: own !== undefined,
     play: (own === undefined ? stock : fakeServer(release, kind, own)).play,
+    tested: async () => ({ withWholeLog: (action) => action() }),
     baseline: async () => stock,
     newest: async () => latest,
   };
@@ -74,8 +78,19 @@ async function judge({
     exit: exitCodeOf(exitOutcome(checked)),
     causes: failure?.causes,
     baselineFails: failure?.baseline?.fails,
+    passesOn: failure?.passesOn,
   };
 }
+
+const emptyLog = [
+  "2027-01-10 12:57:50,225 [myid:] - WARN  [QuorumPeer[myid=2]:o.a.z.s.q.QuorumPeer@1511] - Unexpected exception",
+  "java.lang.RuntimeException: Unable to run quorum server ",
+  "\tat org.apache.zookeeper.server.quorum.QuorumPeer.loadDataBase(QuorumPeer.java:1201)",
+  "Caused by: java.io.EOFException: null",
+  "\tat java.base/java.io.DataInputStream.readFully(DataInputStream.java:215)",
+];
+const packet = (type) => ({ kind: "packet", packet: { type, zxid: 0 } });
+const fixedLater = { release: "3.8.6", baseline: always, newest: never };
 
 test.each([
   ["a build without a deviation", { own: never, baseline: never }, { exit: 0 }],
@@ -120,6 +135,47 @@ test.each([
     "a defect that a later release has fixed",
     { release: "3.9.3", kind: "wrong-sync", baseline: always, newest: never },
     { exit: 3, causes: expect.arrayContaining(["ZOOKEEPER-4925"]) },
+  ],
+  [
+    "a fixed defect whose error the server has logged",
+    { ...fixedLater, kind: "no-answer", logs: emptyLog },
+    { exit: 3, causes: ["ZOOKEEPER-2332"] },
+  ],
+  [
+    "that error, with the kind of deviation of another defect",
+    { ...fixedLater, kind: "hangs-up", logs: emptyLog },
+    { exit: 3, causes: ["ZOOKEEPER-2332"] },
+  ],
+  [
+    "that error, if the newest release fails too",
+    { ...fixedLater, newest: always, logs: emptyLog },
+    { exit: 1 },
+  ],
+  [
+    "that error on a release that has the fix",
+    { ...fixedLater, release: "3.9.6", kind: "no-answer", logs: emptyLog },
+    { exit: 1, passesOn: defaultRelease },
+  ],
+  [
+    "the wrong packet of a fixed defect",
+    { ...fixedLater, release: "3.8.4", seen: packet("ACK") },
+    { exit: 3, causes: ["ZOOKEEPER-4685"] },
+  ],
+  [
+    "another wrong packet",
+    { ...fixedLater, release: "3.8.4", seen: packet("ACKEPOCH") },
+    { exit: 1, passesOn: defaultRelease },
+  ],
+  ["a fix that no record fits", { ...fixedLater, kind: "no-answer" }, { exit: 1, passesOn: defaultRelease }],
+  [
+    "a race with the logged error of a defect",
+    { ...fixedLater, baseline: onlyIn(1), logs: emptyLog },
+    { exit: 3, causes: ["ZOOKEEPER-2332"] },
+  ],
+  [
+    "a race that only looks like a defect",
+    { ...fixedLater, baseline: onlyIn(1), kind: "hangs-up" },
+    { exit: 2 },
   ],
   ["a race that a patch seems to remove once", { baseline: (_, number) => number !== 3 }, { exit: 1 }],
 ])("%s", async (_, servers, expected) => {

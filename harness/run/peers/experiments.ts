@@ -1,15 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
-import { type EpisodeFailure, someKnownDefect } from "../../../checkers/index.ts";
+import type { EpisodeFailure } from "../../../checkers/index.ts";
 import { type Played, firstDifference, transcriptOf } from "../../../clusters/peers/index.ts";
-import { type ServerDefect, defaultRelease, hasDefect, serverDefects } from "../../../model/index.ts";
+import { type ServerDefect, defaultRelease, hasDefect } from "../../../model/index.ts";
 import { signatureOf } from "../../../model/peers/index.ts";
 import { type Blame, type Failure, type Try, blameOf, compare, repeat } from "../experiment/index.ts";
 import type { Explanation } from "./failures.ts";
 import { type Control, type Servers, rulesOf } from "./servers.ts";
+import { fixedSince, loggedAmong, shows } from "./suspects.ts";
 
 /*
  * Whose bug a deviation is (../experiment). The episode is played again: on the baseline, on the same server, and on
  * the baseline with one patch at a time. For a defect that a later release has fixed, the newest release is the patch.
+ * That has many fixes, so the server's log, or else the kind of deviation, must say which one has helped.
  */
 
 /** What may remove a deviation. */
@@ -17,6 +19,8 @@ interface Remedy {
   /** The text of a patch, or the newest release. */
   readonly key: string;
   readonly defects: readonly ServerDefect[];
+  /** True if the server has logged their error. */
+  readonly isLogged?: boolean;
   readonly play: () => Promise<Played>;
 }
 
@@ -24,7 +28,10 @@ interface Remedy {
 const triesMax = 4;
 const triesOnBuild = 2;
 
-type ServersToAsk = Pick<Servers, "build" | "isOwn" | "baselineName" | "play" | "baseline" | "newest">;
+type ServersToAsk = Pick<
+  Servers,
+  "build" | "isOwn" | "baselineName" | "tested" | "play" | "baseline" | "newest"
+>;
 
 /** An episode that has ended with a deviation. */
 class FailedEpisode implements Failure<Remedy> {
@@ -67,11 +74,11 @@ class FailedEpisode implements Failure<Remedy> {
    * A remedy can also make the episode take another course, which never comes to the deviation. That counts only
    * if its defect is known to show in this way.
    */
-  async #tryWith({ key, defects, play }: Remedy): Promise<Try> {
+  async #tryWith({ defects, isLogged = false, play }: Remedy): Promise<Try> {
     const again = await play();
     if (again.deviation !== undefined) return "present";
     const before = (played: Played) => transcriptOf(played).slice(0, this.played.steps.length - 1);
-    const isExpected = key === someKnownDefect || defects.some((defect) => shows(defect, this.played));
+    const isExpected = isLogged || defects.some((defect) => shows(defect, this.played));
     const isComparable = isExpected || isDeepStrictEqual(before(again), before(this.played));
     return again.unsupported === undefined && isComparable ? "clean" : "stopped";
   }
@@ -99,12 +106,15 @@ export class Experiments {
     const causes = isShared ? this.#unlessFixed(await this.#causesOf(failed)) : [];
 
     const shared = isOwn && isShared ? { baseline: { release: baselineName, fails: true } } : {};
-    // No experiment can tell. A stock release still must not fail for the race of a defect that it has.
-    const likely = isOwn ? [] : this.#unlessFixed(namesOf(played, fixesOf(release, played)));
+    const isUnnamed = isShared && causes.length === 0 && release !== defaultRelease;
+    const passesOn = isUnnamed && (await this.#passesOnNewest(failed)) && { passesOn: defaultRelease };
+    // No experiment can tell. A stock release still must not fail for the race of a defect whose error it has logged.
+    const logged = isOwn || isShared ? [] : await loggedAmong(fixedSince(release), played);
+    const likely = this.#unlessFixed(logged.map(({ id }) => id));
     const explanations: { readonly [blame in Blame]: Explanation } = {
       yours: { baseline: { release: baselineName, fails: false } },
       known: { ...shared, causes },
-      new: shared,
+      new: { ...shared, ...passesOn },
       unrepeated: { isUnrepeated: true, ...(likely.length > 0 && { causes: likely }) },
     };
     return explanations[blameOf({ ...answers, withPatches: causes.length > 0 ? "absent" : "undecided" })];
@@ -115,7 +125,7 @@ export class Experiments {
     for await (const remedy of this.#remediesFor(failed, await this.#servers.baseline())) {
       if ((await repeat(failed, remedy)) !== "absent") continue;
       failed.successes.set(remedy.key, (failed.successes.get(remedy.key) ?? 0) + 1);
-      return remedy.key === someKnownDefect ? [someKnownDefect] : namesOf(failed.played, remedy.defects);
+      return namesOf(failed.played, remedy);
     }
     return [];
   }
@@ -123,7 +133,7 @@ export class Experiments {
   /** The likely ones first, because each costs some episodes. */
   async *#remediesFor(failed: FailedEpisode, baseline: Control): AsyncGenerator<Remedy> {
     const { played, loaded, successes } = failed;
-    const { patches, release } = baseline.build;
+    const { patches } = baseline.build;
     const patched = (rules: readonly string[], named: readonly string[] = rules): Remedy => ({
       key: rules.join(),
       defects: patches.filter((patch) => named.includes(patch.rules)).map(({ defect }) => defect!),
@@ -131,12 +141,8 @@ export class Experiments {
     });
     const unloaded = rulesOf(patches).filter((rules) => !loaded.includes(rules));
     // Another release differs in much more than a patch does, so it comes after the patches that are as likely.
-    const newest = this.#onNewest(defaultRelease, fixesOf(release, played), played, loaded);
-    yield* likeliestFirst([...unloaded.map((rules) => patched([rules])), newest], failed);
-
-    // This helps against every known defect and names none, so it always comes last.
-    const everything = this.#onNewest(someKnownDefect, [], played);
-    if (successes.has(everything.key)) yield everything;
+    const newest = await this.#laterFixes(failed, baseline);
+    yield* likeliestFirst([...unloaded.map((rules) => patched([rules])), ...newest], failed);
 
     const needed = await bisect(
       unloaded,
@@ -144,21 +150,39 @@ export class Experiments {
     );
     // Two defects can show in one step. The last patch may then help only beside an earlier one.
     if (needed.length > 0) yield* [patched(needed.slice(-1)), patched(needed, needed.slice(-1))];
-    if (this.#fixed.length === 0 && (unloaded.length > 0 || release !== defaultRelease)) yield everything;
   }
 
-  /** Without `rules`, the newest release has all its patches. */
-  #onNewest(
-    key: string,
-    defects: readonly ServerDefect[],
-    { episode }: Played,
-    rules?: readonly string[],
-  ): Remedy {
-    const play = async (): Promise<Played> => {
-      const newest = await this.#servers.newest();
-      return newest.play(episode, rules ?? rulesOf(newest.build.patches));
-    };
-    return { key, defects, play };
+  /** The newest release as a remedy, if the evidence points to one of its fixes. A defect with a patch has a better test. */
+  async #laterFixes(failed: FailedEpisode, { build }: Control): Promise<readonly Remedy[]> {
+    const fixes = fixedSince(build.release).filter(
+      (each) => !build.patches.some(({ defect }) => defect === each),
+    );
+    const mayLog = fixes.some(({ logPatterns }) => logPatterns !== undefined);
+    const logged = mayLog ? await loggedAmong(fixes, await this.#withWholeLog(failed.played)) : [];
+    const isLogged = logged.length > 0;
+    const defects = isLogged ? logged : fixes.filter((defect) => shows(defect, failed.played));
+    return defects.length === 0
+      ? []
+      : [{ key: defaultRelease, defects, isLogged, play: () => this.#onNewest(failed) }];
+  }
+
+  /** A search logs only errors, and many defects show in a warning. */
+  async #withWholeLog(played: Played): Promise<Played> {
+    const again = await (await this.#servers.tested()).withWholeLog(() => this.#servers.play(played.episode));
+    return again.deviation !== undefined && again.steps.length === played.steps.length ? again : played;
+  }
+
+  /** It keeps the defects that the baseline has unpatched. Those that came later must not get in the way. */
+  async #onNewest({ played, loaded }: FailedEpisode): Promise<Played> {
+    const { release } = (await this.#servers.baseline()).build;
+    const newest = await this.#servers.newest();
+    const later = newest.build.patches.filter(({ defect }) => !hasDefect(release, defect!));
+    return newest.play(played.episode, [...loaded, ...rulesOf(later)]);
+  }
+
+  async #passesOnNewest(failed: FailedEpisode): Promise<boolean> {
+    const remedy = { key: defaultRelease, defects: [], play: () => this.#onNewest(failed) };
+    return (await repeat(failed, remedy)) === "absent";
   }
 
   #unlessFixed(ids: readonly string[]): readonly string[] {
@@ -224,8 +248,8 @@ async function bisect<T>(
 }
 
 /** Those that are known to show in this way, if any are. */
-function namesOf(failed: Played, defects: readonly ServerDefect[]): readonly string[] {
-  const showing = defects.filter((defect) => shows(defect, failed));
+function namesOf(failed: Played, { defects, isLogged }: Remedy): readonly string[] {
+  const showing = defects.filter((defect) => isLogged === true || shows(defect, failed));
   return (showing.length > 0 ? showing : defects).map(({ id }) => id);
 }
 
@@ -233,18 +257,7 @@ function likeliestFirst(
   remedies: readonly Remedy[],
   { played, successes }: FailedEpisode,
 ): readonly Remedy[] {
-  const rank = ({ key, defects }: Remedy): number =>
-    (successes.get(key) ?? 0) + Number(defects.some((defect) => shows(defect, played))) / 2;
+  const rank = ({ key, defects, isLogged = false }: Remedy): number =>
+    (successes.get(key) ?? 0) + Number(isLogged || defects.some((defect) => shows(defect, played))) / 2;
   return remedies.filter((remedy) => rank(remedy) > 0).toSorted((a, b) => rank(b) - rank(a));
-}
-
-/** The defects of a release that the newest one lacks, and that are known to show in this way. */
-function fixesOf(release: string, played: Played): readonly ServerDefect[] {
-  return serverDefects.filter(
-    (defect) => hasDefect(release, defect) && !hasDefect(defaultRelease, defect) && shows(defect, played),
-  );
-}
-
-function shows({ deviations = [] }: ServerDefect, { deviation }: Played): boolean {
-  return deviations.includes(deviation!.kind);
 }

@@ -3,7 +3,7 @@ import type { Played } from "../../../clusters/peers/index.ts";
 import { titleOf } from "./kind.ts";
 
 /** What experiments have shown about a deviation. */
-export type Explanation = Pick<EpisodeFailure, "causes" | "baseline" | "isUnrepeated">;
+export type Explanation = Pick<EpisodeFailure, "causes" | "baseline" | "passesOn" | "isUnrepeated">;
 
 function rankOf({ causes, isUnrepeated }: EpisodeFailure): number {
   return causes !== undefined ? 2 : Number(isUnrepeated === true);

@@ -50,6 +50,7 @@ test.each([
   ["run register --cluster docker --faults kill", "--upgrade-from 3.9.6"],
   ["run register --connect 127.0.0.1:1 --faults none", "--fault-command true"],
   ["run register --cluster embedded", "--system etcd"],
+  ["run register", "--episodes 10"],
   ["run register", "--pairs all"],
   ["run register", "--continue"],
   ["nightly embedded", "--fixed 4882"],
