@@ -4,6 +4,7 @@ import { type Ensemble, committedAt, diskOf, isQuorum, linksOf } from "./ensembl
 import { type Id, type Request, type Write, emptyHistory, isOpen, since, znodeWrites } from "./history.ts";
 import { propose } from "./leader.ts";
 import { isBusy } from "./link-moves.ts";
+import { hasEnoughVotes } from "./election.ts";
 import { type Enabled, enabled } from "./enabled.ts";
 
 /** What clients request, and which sessions expire. */
@@ -101,7 +102,8 @@ function* reconfigs(ensemble: Ensemble, at: Id, leader: Id): Generator<Enabled> 
     const isThere = id === leader || (link?.leader === leader && link.phase === "broadcast" && !isBusy(link));
     return isThere && client.pending.length === 0;
   };
-  const isAway = members[setup.tested]!.ballot === null && !tested.election.hasQuorum;
+  // It must need a further vote, which tells it of the reconfig.
+  const isAway = members[setup.tested]!.ballot === null && !hasEnoughVotes(ensemble);
   const isQuiet =
     committedAt(ensemble, leader) === diskOf(ensemble, leader).history &&
     tested.gate === null &&

@@ -80,11 +80,15 @@ async function countLooking(ensemble: Ensemble, peer: Id, notification: Notifica
   await awaitElection(ensemble, isBetter || isLater ? [peer, setup.tested] : [peer]);
 }
 
-function countVotes(ensemble: Ensemble): void {
-  const { election, configuration } = ensemble.tested;
+/** True if the server has the votes of a quorum. It notices that only when it next counts them. */
+export function hasEnoughVotes({ tested: { election, configuration } }: Ensemble): boolean {
   const agrees = (id: Id): boolean =>
     id in election.received && isSameVote(election.received[id]!, election.vote);
-  update(ensemble, { hasQuorum: isQuorum(configuration.voters, agrees) });
+  return isQuorum(configuration.voters, agrees);
+}
+
+function countVotes(ensemble: Ensemble): void {
+  update(ensemble, { hasQuorum: hasEnoughVotes(ensemble) });
 }
 
 /** A peer that has a leader says so. A quorum must agree, and the leader itself must say that it leads. */

@@ -7,6 +7,7 @@ import { begin, movesOf, perform } from "./episode.ts";
 import { setups } from "./explore.ts";
 import { keyOf } from "./data.ts";
 import { Deviation } from "./deviation.ts";
+import { type Move, isSameMove } from "./move.ts";
 import { type TestedServer, predictedServer } from "./tested-server.ts";
 
 /** Takes random moves for twelve terms. */
@@ -37,6 +38,34 @@ test("the peers keep the guarantees of ZAB, and no two possible moves are equal"
     });
   }
   expect(longest).toBeGreaterThan(5);
+});
+
+test("the server misses no reconfig if it could end its election without hearing of it", async () => {
+  const setup = { servers: 5, tested: 2, observers: [5], reconfigEnabled: true };
+  const ensemble = await begin(setup, predictedServer);
+  const moves: readonly Move[] = [
+    { kind: "wins-election", server: 4 },
+    { kind: "follows", server: 1, other: 4 },
+    { kind: "follows", server: 3, other: 4 },
+    { kind: "follows", server: 5, other: 4 },
+    { kind: "peers-exchange" },
+    { kind: "requests", server: 1, request: "createSession" },
+    { kind: "peers-exchange" },
+  ];
+  for (const move of moves)
+    await perform(
+      ensemble,
+      movesOf(ensemble).find((each) => isSameMove(each.move, move))!,
+    );
+  const mayReconfigure = (): boolean => movesOf(ensemble).some(({ move }) => move.kind.startsWith("makes-"));
+  expect(mayReconfigure()).toBe(true);
+
+  // Peers that have ended their election agree. The server counts them only after its next timeout.
+  const { election } = ensemble.tested;
+  const agreeing = { ...election.received[2]!, state: "FOLLOWING" } as const;
+  const received = { ...election.received, 1: agreeing, 3: agreeing };
+  ensemble.tested.election = { ...election, received };
+  expect(mayReconfigure()).toBe(false);
 });
 
 /** A server that changes the packets of one type. */
