@@ -99,6 +99,8 @@ export class Complaints {
   /** How often it has begun to serve since a disk error that a fault explains. */
   #termsSinceDiskError = Infinity;
   #hasLoggedAgain = false;
+  /** True if the last entry of the server's main thread has such an error. */
+  #isPeerAfterDiskError = false;
 
   constructor(explains: Explains, firstCounter: number, isQuiet?: IsQuiet) {
     this.#snapshotWarnings = new SnapshotWarnings(firstCounter);
@@ -146,6 +148,7 @@ export class Complaints {
 
     if (!this.#tryRecordUserPattern(entry.message.userPattern, entry.quote, entry))
       this.#recordMessage(entry);
+    if (entry.isOfPeerThread) this.#isPeerAfterDiskError = false;
     for (const exception of exceptions) {
       const isRecorded =
         this.#tryRecordUserPattern(exception.userPattern, exception.quote, entry) ||
@@ -251,6 +254,11 @@ export class Complaints {
   #tryRecordSymptom({ signature: match, says, quote: text }: Statement, entry: ParsedEntry): boolean {
     if (match === undefined) return false;
     this.#followUps.noteError(entry);
+    // The truncation has just failed with that error, which is counted.
+    if (match.kind === "cannot-truncate" && entry.isOfPeerThread && this.#isPeerAfterDiskError) {
+      this.tolerated.add("accompanying errors");
+      return true;
+    }
     const { severity, followsDiskErrors = false } = match;
     // After a disk error, the log may well have the hole.
     const isRace = match.kind === "refuses-hole" && this.#commit.isOvertaken && !this.#hasDiskFailed;
@@ -303,6 +311,7 @@ export class Complaints {
     const needsNoFault = isRoutine || (error.knownException !== undefined && this.#isQuiet === undefined);
     if (cause !== undefined && (needsNoFault || this.#explains(cause, entry.timeMs))) {
       if (!this.#tryRecordRepeat(error, entry)) this.#forgive(error, cause, entry);
+      this.#isPeerAfterDiskError ||= cause === "disk" && entry.isOfPeerThread;
       return;
     }
     if (this.#hasDiverged && says.responseWithoutStat)

@@ -22,6 +22,9 @@ const diff = "Getting a diff from the leader 0x10";
 const trunc = "Truncating log to get in sync with the leader 0x10";
 const refuses = (own: string, seen = "20"): string =>
   `Refusing session request as it has seen zxid 0x${seen} our last zxid is 0x${own}`;
+const cannotTruncate = "!Not able to truncate the log 0x10";
+/** An entry of the server's main thread. */
+const ofPeer = (entry: string): string => entry.replace(/$/m, " [QuorumPeer[myid=1]]");
 const exits = "!Exiting JVM with code 13";
 const commits = "Configuring CommitProcessor with 2 worker threads";
 const termEnds = "shutdown of request processor complete";
@@ -190,8 +193,11 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["", "Close of session 0x0\njava.io.IOException: Len error 1195725856"],
   ],
   "cannot-truncate": [
-    ["cannot-truncate undecided", trunc, "!Not able to truncate the log 0x10", exits],
+    ["cannot-truncate undecided", trunc, cannotTruncate, exits],
     ["", trunc],
+    ["", trunc, ofPeer(diskFull), ofPeer(cannotTruncate), exits],
+    ["cannot-truncate undecided", ofPeer(diskFull), ofPeer(trunc), ofPeer(cannotTruncate), exits],
+    ["cannot-truncate undecided", ofPeer(trunc), diskFull, ofPeer(cannotTruncate), exits],
   ],
   "refuses-empty-log": [
     [

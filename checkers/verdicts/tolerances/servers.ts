@@ -146,7 +146,7 @@ export const serverTolerances = {
     checks: "server-logs",
     reason: "One error fills several entries, and other threads log between them.",
     bound:
-      "One announcement within 1 s before each exception, one dump for each failed request, and an exit within 60 lines after an error.",
+      "One announcement within 1 s before each exception, one dump for each failed request, a failed truncation right after its disk error, and an exit within 60 lines after an error.",
     isExcuse: false,
     tests: [
       "checkers/servers/server-logs/tolerances.slow.test.ts",
