@@ -103,10 +103,11 @@ export class Experiments {
     const { release } = (await this.#servers.baseline()).build;
     const answers = await compare(failed);
     const isShared = answers.onBaseline === "present";
-    const causes = isShared ? this.#unlessFixed(await this.#causesOf(failed)) : [];
+    const named = isShared ? await this.#causesOf(failed) : [];
+    const causes = this.#unlessFixed(named);
 
     const shared = isOwn && isShared ? { baseline: { release: baselineName, fails: true } } : {};
-    const isUnnamed = isShared && causes.length === 0 && release !== defaultRelease;
+    const isUnnamed = isShared && named.length === 0 && release !== defaultRelease;
     const passesOn = isUnnamed && (await this.#passesOnNewest(failed)) && { passesOn: defaultRelease };
     // No experiment can tell. A stock release still must not fail for the race of a defect whose error it has logged.
     const logged = isOwn || isShared ? [] : await loggedAmong(fixedSince(release), played);
@@ -132,7 +133,7 @@ export class Experiments {
 
   /** The likely ones first, because each costs some episodes. */
   async *#remediesFor(failed: FailedEpisode, baseline: Control): AsyncGenerator<Remedy> {
-    const { played, loaded, successes } = failed;
+    const { played, loaded } = failed;
     const { patches } = baseline.build;
     const patched = (rules: readonly string[], named: readonly string[] = rules): Remedy => ({
       key: rules.join(),
@@ -140,9 +141,8 @@ export class Experiments {
       play: () => baseline.play(played.episode, [...loaded, ...rules]),
     });
     const unloaded = rulesOf(patches).filter((rules) => !loaded.includes(rules));
-    // Another release differs in much more than a patch does, so it comes after the patches that are as likely.
-    const newest = await this.#laterFixes(failed, baseline);
-    yield* likeliestFirst([...unloaded.map((rules) => patched([rules])), ...newest], failed);
+    const singles = unloaded.map((rules) => patched([rules]));
+    yield* likeliestFirst(singles, failed);
 
     const needed = await bisect(
       unloaded,
@@ -150,6 +150,8 @@ export class Experiments {
     );
     // Two defects can show in one step. The last patch may then help only beside an earlier one.
     if (needed.length > 0) yield* [patched(needed.slice(-1)), patched(needed, needed.slice(-1))];
+    // Another release differs in much more than a patch does, so it comes last.
+    yield* await this.#laterFixes(failed, baseline);
   }
 
   /** The newest release as a remedy, if the evidence points to one of its fixes. A defect with a patch has a better test. */
@@ -257,7 +259,7 @@ function likeliestFirst(
   remedies: readonly Remedy[],
   { played, successes }: FailedEpisode,
 ): readonly Remedy[] {
-  const rank = ({ key, defects, isLogged = false }: Remedy): number =>
-    (successes.get(key) ?? 0) + Number(isLogged || defects.some((defect) => shows(defect, played))) / 2;
+  const rank = ({ key, defects }: Remedy): number =>
+    (successes.get(key) ?? 0) + Number(defects.some((defect) => shows(defect, played))) / 2;
   return remedies.filter((remedy) => rank(remedy) > 0).toSorted((a, b) => rank(b) - rank(a));
 }
