@@ -6,13 +6,12 @@ import type { JobTopic } from "../../../results/nightly/index.ts";
 import { dimensionsIn } from "../../run/dimensions/choose.ts";
 import { type Turn, fitsTurn, isSmall, styleOf, turnOf, turnsOfRuns } from "../../run/dimensions/styles.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { wordsOfRun } from "../../run/spec-flags.ts";
 import type { RunOptions, RunSpec } from "../../run/spec.ts";
 import { breaksDisks, chooseFaults } from "../../schedules/choose-faults.ts";
 import { plainFamilies } from "../../schedules/faults/index.ts";
 import { type Job, type JobRecipe, type RunOverrides, kindOfJob, recipeOf } from "./job.ts";
 import { dockerOverheadMs } from "../../run/workload-kind.ts";
-import { explorationJob, reproductionJob, runJob } from "./make-job.ts";
+import { explorationJob, reproductionJob, runJob, wordsOfRunJob } from "./make-job.ts";
 import { PairwiseSeeds, seedsThatFit } from "./pairwise.ts";
 import type { Combination, NightlyPlan, RunMatrix } from "./plan.ts";
 
@@ -240,7 +239,7 @@ function originOf(
     .filter(({ combination: { name } }) => topic.kind === "run" && (name ?? topic.name) === topic.name)
     .find(({ combination }) => {
       const spec = unlessRefused(() => specOf(combination, topic.seed, overrides));
-      return spec !== undefined && isDeepStrictEqual(wordsOfRun(spec).map(redact), words.map(redact));
+      return spec !== undefined && isDeepStrictEqual(wordsOfRunJob(spec).map(redact), words.map(redact));
     });
 }
 

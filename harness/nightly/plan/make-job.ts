@@ -22,6 +22,11 @@ export function containerBytesOf({ usesDocker, memoryBytes, processBytes }: Job)
   return usesDocker ? memoryBytes - processBytes : 0;
 }
 
+/** The arguments of the command of a run's job. */
+export function wordsOfRunJob(spec: RunSpec): readonly string[] {
+  return [...wordsOfRun(spec), ...(runKindOf(spec).wordsInNight?.(spec) ?? [])];
+}
+
 /** The job for a run. `name` is that of its workload. */
 export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   // Not every kind of cluster has these two options.
@@ -35,10 +40,9 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   const shortWhere = where.replaceAll(/^zookeeper |with /g, "");
   const id = jobId(name, shortWhere, ...size, spec.path ?? faults.replaceAll(",", "+"), String(seed));
 
-  const kind = runKindOf(spec);
-  const words = [...wordsOfRun(spec), ...(kind.wordsInNight?.(spec) ?? [])];
+  const words = wordsOfRunJob(spec);
   const common = { id, topic: { kind: "run", name, where, faults, seed }, words } as const;
-  const { slowestMs = 0, ...needs } = kind.needs(spec);
+  const { slowestMs = 0, ...needs } = runKindOf(spec).needs(spec);
   const allowedMs = Math.max(2 * needs.expectedMs, slowestMs);
   return { ...common, ...needs, limitMs: limitMs ?? limitMarginMs + allowedMs };
 }
