@@ -280,7 +280,7 @@ test("releases share the time among peers, each by itself, unless they are too o
 });
 
 test.each([
-  [{}, { episodes: 300, time: 1_800_000 }, 300],
+  [{}, { episodes: 250, time: 1_800_000 }, 250],
   [{ episodes: 1000 }, { episodes: 1000, time: 1_800_000 }, 500],
   [{ time: "20s" }, { episodes: undefined, time: 20_000 }, 0],
 ])(

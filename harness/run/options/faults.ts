@@ -18,7 +18,7 @@ import {
 } from "../option-kinds.ts";
 
 /** They take about 50 s on two idle processors. */
-const episodesDefault = 300;
+const episodesDefault = 250;
 
 /** The faults of a run, and its time. */
 export class FaultOptions {

@@ -51,10 +51,12 @@ async function judge({
   kind = "wrong-packet",
   logs,
   seen,
+  unfit,
   fixed,
   toleratesShared,
 }) {
   const stock = fakeServer(release, kind, baseline, { logs, seen });
+  if (unfit !== undefined) stock.build.patches = patches.filter(({ name }) => name !== unfit);
   const latest = release === defaultRelease ? stock : fakeServer(defaultRelease, kind, newest);
   const servers = {
     build: { release, patches: [] },
@@ -164,6 +166,16 @@ test.each([
   [
     "another wrong packet",
     { ...fixedLater, release: "3.8.4", seen: packet("ACKEPOCH") },
+    { exit: 1, passesOn: defaultRelease },
+  ],
+  [
+    "a defect whose patch fits only the newest release",
+    { ...fixedLater, unfit: "kept-ack", newest: without("kept-ack") },
+    { exit: 3, causes: ["kept-ack"] },
+  ],
+  [
+    "a deviation that only looks like that defect",
+    { ...fixedLater, unfit: "kept-ack" },
     { exit: 1, passesOn: defaultRelease },
   ],
   ["a fix that no record fits", { ...fixedLater, kind: "no-answer" }, { exit: 1, passesOn: defaultRelease }],

@@ -16,7 +16,7 @@ import { fixedSince, loggedAmong, shows } from "./suspects.ts";
 
 /** What may remove a deviation. */
 interface Remedy {
-  /** The text of a patch, or the newest release. */
+  /** The texts of its patches, after the newest release if it needs that. */
   readonly key: string;
   readonly defects: readonly ServerDefect[];
   /** True if the server has logged their error. */
@@ -57,7 +57,7 @@ class FailedEpisode implements Failure<Remedy> {
   }
 
   async tryOn(on: "build" | "baseline" | Remedy, number: number): Promise<Try> {
-    const { episode, steps } = this.played;
+    const { episode } = this.played;
     if (typeof on !== "string") return this.#tryWith(on);
     // A stock release is its own baseline, which has been asked.
     if (on === "build" && !this.#servers.isOwn) return "stopped";
@@ -66,8 +66,7 @@ class FailedEpisode implements Failure<Remedy> {
       ? this.#servers.play(episode)
       : (await this.#servers.baseline()).play(episode, this.loaded));
     if (again.deviation === undefined) return again.unsupported === undefined ? "clean" : "incomplete";
-    // A race may give the deviation another kind, so only its step counts.
-    return again.steps.length === steps.length ? "present" : "broken";
+    return failsLike(again, this.played) ? "present" : "broken";
   }
 
   /**
@@ -151,35 +150,44 @@ export class Experiments {
     // Two defects can show in one step. The last patch may then help only beside an earlier one.
     if (needed.length > 0) yield* [patched(needed.slice(-1)), patched(needed, needed.slice(-1))];
     // Another release differs in much more than a patch does, so it comes last.
-    yield* await this.#laterFixes(failed, baseline);
+    if (baseline.build.release !== defaultRelease) yield* this.#remediesOnNewest(failed, baseline);
   }
 
-  /** The newest release as a remedy, if the evidence points to one of its fixes. A defect with a patch has a better test. */
-  async #laterFixes(failed: FailedEpisode, { build }: Control): Promise<readonly Remedy[]> {
-    const fixes = fixedSince(build.release).filter(
-      (each) => !build.patches.some(({ defect }) => defect === each),
-    );
-    const mayLog = fixes.some(({ logPatterns }) => logPatterns !== undefined);
-    const logged = mayLog ? await loggedAmong(fixes, await this.#withWholeLog(failed.played)) : [];
-    const isLogged = logged.length > 0;
-    const defects = isLogged ? logged : fixes.filter((defect) => shows(defect, failed.played));
-    return defects.length === 0
-      ? []
-      : [{ key: defaultRelease, defects, isLogged, play: () => this.#onNewest(failed) }];
+  /** For the defects of an older release that have no patch which fits it. */
+  async *#remediesOnNewest(failed: FailedEpisode, { build }: Control): AsyncGenerator<Remedy> {
+    const { played } = failed;
+    const lacksPatch = (defect: ServerDefect): boolean =>
+      hasDefect(build.release, defect) && !build.patches.some((patch) => patch.defect === defect);
+    const unfit = (await this.#servers.newest()).build.patches.filter(({ defect }) => lacksPatch(defect!));
+    const remedyFor = (defects: readonly ServerDefect[]): Remedy => {
+      const rules = rulesOf(unfit.filter(({ defect }) => defects.includes(defect!)));
+      return { key: [defaultRelease, ...rules].join(), defects, play: () => this.#onNewest(failed, rules) };
+    };
+
+    const fixes = fixedSince(build.release).filter(lacksPatch);
+    const open = unfit.map(({ defect }) => defect!);
+    const logged = await loggedAmong([...fixes, ...open], await this.#withWholeLog(played));
+    if (logged.length > 0) yield { ...remedyFor(logged), isLogged: true };
+    const showing = fixes.filter((defect) => shows(defect, played));
+    if (showing.length > 0) yield remedyFor(showing);
+    // If the newest release fails in the same step, its patches can tell.
+    if (open.length === 0 || !failsLike(await this.#onNewest(failed), played)) return;
+    const byRules = Map.groupBy(open, ({ patch }) => patch!.rules);
+    yield* [...byRules.values()].map(remedyFor);
   }
 
   /** A search logs only errors, and many defects show in a warning. */
   async #withWholeLog(played: Played): Promise<Played> {
     const again = await (await this.#servers.tested()).withWholeLog(() => this.#servers.play(played.episode));
-    return again.deviation !== undefined && again.steps.length === played.steps.length ? again : played;
+    return failsLike(again, played) ? again : played;
   }
 
   /** It keeps the defects that the baseline has unpatched. Those that came later must not get in the way. */
-  async #onNewest({ played, loaded }: FailedEpisode): Promise<Played> {
+  async #onNewest({ played, loaded }: FailedEpisode, rules: readonly string[] = []): Promise<Played> {
     const { release } = (await this.#servers.baseline()).build;
     const newest = await this.#servers.newest();
     const later = newest.build.patches.filter(({ defect }) => !hasDefect(release, defect!));
-    return newest.play(played.episode, [...loaded, ...rulesOf(later)]);
+    return newest.play(played.episode, [...loaded, ...rulesOf(later), ...rules]);
   }
 
   async #passesOnNewest(failed: FailedEpisode): Promise<boolean> {
@@ -232,6 +240,11 @@ export class Experiments {
       baseline: { release: this.#servers.baselineName, fails: false },
     };
   }
+}
+
+/** A race may give the deviation another kind, so only its step counts. */
+function failsLike(again: Played, { steps }: Played): boolean {
+  return again.deviation !== undefined && again.steps.length === steps.length;
 }
 
 /** The shortest prefix that helps, if any does. A server that hangs costs seconds, too many to try each patch alone. */

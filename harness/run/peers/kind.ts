@@ -8,7 +8,7 @@ import { graceMs } from "../workload-kind.ts";
 /** The time to launch the JVMs, and to check the stored episode. */
 const overheadMs = 5000;
 /** The mean time of an episode on two processors: idle ones, and ones that dozens of processes share. */
-const episodeMs = { idle: 150, busy: 3000 };
+const episodeMs = { idle: 200, busy: 3000 };
 /** How many episodes may aim at one kind of synchronization, before the verdict names it as lacking. */
 export const aimsAtKindMax = 8;
 /** Three kinds, in four roles. */
