@@ -6,6 +6,7 @@ import { incidentsOf } from "../../checkers/index.ts";
 import { findRun, readManifest, readRunManifest } from "../../results/index.ts";
 import { shrinkOutput } from "../../results/schemas/testing/index.ts";
 import { main } from "../main.ts";
+import { reasonToDistrust } from "../run/signature.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../testing/printed.ts";
 
 catchPrinted();
@@ -67,6 +68,7 @@ test("finds a smaller run, keeps only the smallest, and replaying it fails in th
     origin: { kind: "shrink", of: original },
     command: `zabcheck replay ${shrink.directory}`,
   });
+  expect(reasonToDistrust(kept, shrink.directory)).toBeUndefined();
   expect(existsSync(join(shrink.directory, "report.html"))).toBe(true);
   expect(findRun("latest", results)).toBe(shrink.directory);
   forgetPrinted();

@@ -37,6 +37,7 @@ import type { Progress } from "../io/terminal/progress.ts";
 import { builtInNames } from "../workloads/index.ts";
 import { blameFailedStart } from "./failed-start.ts";
 import { newManifest } from "./new-manifest.ts";
+import { signRun } from "./signature.ts";
 import { formatRunSpec } from "./parse-spec.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { recover, recoveryMs } from "./recovery.ts";
@@ -81,12 +82,13 @@ async function recordRun(
 ): Promise<{ readonly directory: RunDirectory; readonly injectionCounts: InjectionCounts | undefined }> {
   const { cluster, trace } = request;
   try {
-    const directory = RunDirectory.create(results, {
+    const manifest: RunManifest = {
       ...initialManifest(request),
       ...(trace && { origin: { kind: "trace", of: trace.variant ?? trace.model } }),
       ...(origin === undefined ? {} : { origin }),
       ...(search === undefined ? {} : { search }),
-    });
+    };
+    const directory = RunDirectory.create(results, manifest, signRun);
     directory.update({ command: repeatingCommand(request.spec, directory) });
     if (trace !== undefined) writeAtomically(directory.file("trace"), JSON.stringify(trace));
 

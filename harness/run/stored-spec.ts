@@ -5,6 +5,7 @@ import { type RunManifest, runFiles } from "../../results/index.ts";
 import { missingVariant, refuseVariantFile, requireConsent } from "../io/terminal/consent.ts";
 import { isModule } from "../../model/command-words.ts";
 import { flagOfOption, parseRunSpec, refuseRedacted, runOptions } from "./parse-spec.ts";
+import { reasonToDistrust } from "./signature.ts";
 import type { RunOptionName, RunOptions, RunSpec } from "./spec.ts";
 
 /** The options that can hold a secret. `replay` and `shrink` take them again from the command line. */
@@ -17,8 +18,9 @@ export const buildOptions: readonly RunOptionName[] = ["release", "image", "dist
 
 /**
  * The only entrance for the options of a stored run, which a stranger may have written. A module, and each
- * option that the table does not call harmless, needs consent. `given` is from the command line, and replaces
- * stored values. Throws InputError without consent, and for an invalid or redacted option.
+ * option that the table does not call harmless, needs consent, unless the run is the user's own. `given` is from
+ * the command line, and replaces stored values. Throws InputError without consent, and for an invalid or redacted
+ * option.
  */
 export async function specOfRun(
   manifest: RunManifest,
@@ -47,16 +49,17 @@ export async function specOfRun(
   const hasVariantFile = typeof variant === "string" && isModule(variant);
   if (hasVariantFile && given.variant === undefined) throw missingVariant(where, variant);
   if (!hasVariantFile) refuseVariantFile(directory, given.variant);
-  if (items.length > 0)
+  const distrust = items.length > 0 ? reasonToDistrust(manifest, directory) : undefined;
+  if (distrust !== undefined)
     await requireConsent(
-      `${where} contains commands, files or addresses that zabcheck would use`,
+      `${where} contains commands, files or addresses that zabcheck would use; ${distrust}`,
       items,
       given.yes,
     );
 
-  // In a run's options, `yes` allows the use of the ensemble that `connect` names. If that was stored, the
-  // user has just consented to it.
-  options["yes"] = "connect" in stored;
+  // In a run's options, `yes` allows the use of the ensemble that `connect` names. A user who was asked has
+  // just consented to it. Otherwise the run asks again before it writes to other machines.
+  options["yes"] = "connect" in stored && (distrust !== undefined || given.yes === true);
   // `String` makes errors name an option by its key in the manifest, and not by its flag.
   return locatingErrors(`${where}: spec`, () => parseRunSpec(workload, options, String));
 }

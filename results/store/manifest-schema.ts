@@ -55,6 +55,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     spec: z
       .object({ workload: z.string(), schedule: list, config: list, logPatterns: list })
       .catchall(z.json()),
+    signature: z.object({ workingDirectory: z.string(), hmac: z.string() }).exactOptional(),
     durationMs: z.number(),
     clients: count,
     cluster: z.object({

@@ -60,6 +60,8 @@ export interface RunManifest extends ManifestBase {
   readonly seed: number;
   /** Every option that determines the run, as a plan would give it (harness/run/spec.ts). */
   readonly spec: JsonObject & { readonly workload: string };
+  /** Shows its maker that it is their own, so that they can repeat it without consent (harness/run/signature.ts). */
+  readonly signature?: { readonly workingDirectory: string; readonly hmac: string };
   /** Two of those options, for readers that do not parse the spec. */
   readonly durationMs: number;
   readonly clients: number;

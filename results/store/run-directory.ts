@@ -26,6 +26,9 @@ export const runFiles = {
   report: "report.html",
 } as const;
 
+/** Gives the signature of a redacted manifest in this directory. */
+type Sign<Kind> = (manifest: Kind, directory: string) => RunManifest["signature"];
+
 /**
  * A run's directory while it is written. Every change survives a kill of the process once a method has
  * returned. All methods are synchronous.
@@ -33,27 +36,29 @@ export const runFiles = {
 export class RunDirectory<Kind extends Manifest = RunManifest> {
   #path: string;
   #manifest: Kind;
+  readonly #sign: Sign<Kind> | undefined;
 
-  private constructor(path: string, manifest: Kind) {
+  private constructor(path: string, manifest: Kind, sign: Sign<Kind> | undefined) {
     this.#path = path;
     this.#manifest = manifest;
+    this.#sign = sign;
   }
 
-  /** Opens a stored run. Throws InputError if it does not exist. */
-  static open(path: string): RunDirectory {
-    return new RunDirectory(resolve(path), readRunManifest(path));
+  /** Opens a stored run. Without `sign`, it keeps its signature. Throws InputError if it does not exist. */
+  static open(path: string, sign?: Sign<RunManifest>): RunDirectory {
+    return new RunDirectory(resolve(path), readRunManifest(path), sign);
   }
 
   /**
    * Creates `<root>/<scenario>/<time>-<seed>/`, makes it the latest run, and writes the manifest. Throws
    * OperationError if the folder cannot be created or written.
    */
-  static create<Kind extends Manifest>(root: string, manifest: Kind): RunDirectory<Kind> {
+  static create<Kind extends Manifest>(root: string, manifest: Kind, sign?: Sign<Kind>): RunDirectory<Kind> {
     const folder = join(resolve(root), fileName(manifest.scenario));
     let run: RunDirectory<Kind>;
     try {
       mkdirSync(folder, { recursive: true });
-      run = new RunDirectory(makeNew(folder, nameOf(manifest)), manifest);
+      run = new RunDirectory(makeNew(folder, nameOf(manifest)), manifest, sign);
     } catch (error) {
       throw unwritable(folder, error);
     }
@@ -125,7 +130,9 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
   }
 
   #write(): void {
-    writeAtomically(this.file("manifest"), `${JSON.stringify(redactData(this.#manifest), null, 2)}\n`);
+    const redacted = redactData(this.#manifest);
+    const stored = { ...redacted, ...(this.#sign && { signature: this.#sign(redacted, this.path) }) };
+    writeAtomically(this.file("manifest"), `${JSON.stringify(stored, null, 2)}\n`);
   }
 }
 

@@ -159,7 +159,10 @@ function shrinkJob({ job, spec, directory, incident, number }: Violation, timeMs
   return { ...job, id: jobId("shrink", job.id, String(number)), words, limitMs: timeMs + job.limitMs };
 }
 
-/** We stored the run ourselves, so it needs no consent. Its secrets come from the plan. */
+/**
+ * The run and its secrets come from the user's plan. Its signature would not do: a worker may have made it, or the
+ * home may be read-only.
+ */
 function consentFor(spec: RunSpec): readonly string[] {
   return ["--yes", ...flagsOfRun(spec, secretOptions)];
 }

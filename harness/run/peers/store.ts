@@ -22,6 +22,7 @@ import { analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
 import { newManifest } from "../new-manifest.ts";
 import { formatRunSpec } from "../parse-spec.ts";
 import type { RunEnvironment, RunResult } from "../run-kind.ts";
+import { signRun } from "../signature.ts";
 import { wordsOfRun } from "../spec-flags.ts";
 import type { RunSpec } from "../spec.ts";
 import type { Findings } from "./search.ts";
@@ -79,6 +80,7 @@ export function createRun(
         warnings: [`Among peers, these settings do not apply: ${inWords(overridden)}.`],
       }),
     }),
+    signRun,
   );
   if (origin !== undefined) directory.update({ command: `zabcheck replay ${shellQuote(directory.path)}` });
   writeAtomically(directory.file("history"), encodeHeader());

@@ -6,6 +6,7 @@ import { RunDirectory, type RunManifest, unwritable } from "../../../results/ind
 import { withOnlyDimensions } from "../random-options.ts";
 import { prepareRun } from "../prepare.ts";
 import { performRun } from "../run.ts";
+import { signRun } from "../signature.ts";
 import type { RunSpec } from "../spec.ts";
 import { shellQuote } from "../../../model/command-words.ts";
 import { noProgress } from "../../io/terminal/progress.ts";
@@ -132,7 +133,7 @@ export class Trials {
    * The search tries only candidates that are smaller than the last failure, so the newest is the smallest.
    */
   #keep(candidate: Candidate, path: string): void {
-    const directory = RunDirectory.open(path);
+    const directory = RunDirectory.open(path, signRun);
     directory.moveTo(this.#options.results);
     directory.update({ command: `zabcheck replay ${shellQuote(directory.path)}` });
     const before = this.#smallestFailure;

@@ -60,7 +60,7 @@ test("a user's workload holds, and its check finds its bug, again in `check` and
   for (const words of [
     `${run} --variant any-version`,
     "check latest --workload ./counter.ts",
-    "replay latest --yes",
+    "replay latest",
   ].filter((_, at) => sized(at === 0, true)))
     expect(await zabcheck(words)).toMatchObject({
       code: 1,
