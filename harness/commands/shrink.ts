@@ -2,10 +2,11 @@ import type { Command } from "commander";
 import { type Incident, incidentsOf, outcomeOf } from "../../checkers/index.ts";
 import { InputError, plural } from "../../model/index.ts";
 import { type RunManifest, findRun, readRunManifest } from "../../results/index.ts";
-import type { Shrunk } from "../run/run-kind.ts";
 import { methodsOf } from "../run/methods-of-run.ts";
-import type { RunOptions } from "../run/spec.ts";
-import { specOfRun, secretOptions } from "../run/stored-spec.ts";
+import type { RegressionTest, Shrunk, StoredRun } from "../run/run-kind.ts";
+import { flagsOfRun } from "../run/spec-flags.ts";
+import type { RunOptions, RunSpec } from "../run/spec.ts";
+import { buildOptions, specOfRun, secretOptions } from "../run/stored-spec.ts";
 import {
   exitWith,
   integerBetween,
@@ -19,7 +20,7 @@ import { withInterruption } from "../io/terminal/interruption.ts";
 import { hintOfNames } from "../io/terminal/names.ts";
 import { exitOutcome } from "../io/terminal/known-defects.ts";
 import { makeProgress } from "../io/terminal/progress.ts";
-import { commandOf, fileLine, shortPath } from "../io/terminal/summary.ts";
+import { commandLines, commandOf, fileLine, shortPath, wrap } from "../io/terminal/summary.ts";
 import { briefVerdictLines } from "../io/terminal/brief-verdicts.ts";
 import { printVerdictsAsJson } from "../io/terminal/verdicts.ts";
 import { episodeLines } from "./run/episode-text.ts";
@@ -54,7 +55,9 @@ export function defineShrink(command: Command): void {
     .option("--json", "print one JSON object")
     .addHelpText(
       "after",
-      "\nThe smallest failing run is kept like any other run. Ctrl-C keeps the smallest one so far.",
+      `
+The smallest failing run is kept like any other run. Ctrl-C keeps the smallest one so far.
+Among peers, its episode is also written to a small file, which zabcheck replay plays on any build (docs/peers.md).`,
     )
     .action((name: string, flags: ShrinkFlags) => shrinkCommand(name, flags, supplied()));
 }
@@ -95,7 +98,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
     progress.done();
     clearTimeout(timer);
   });
-  report(result, directory, incident.title, flags.json === true);
+  report(result, { directory, spec }, incident.title, flags.json === true);
 }
 
 function endingOf({ found }: Shrunk, interruption: AbortSignal, deadline: AbortSignal): Ending {
@@ -121,8 +124,8 @@ function chosenIncident({ verdicts }: RunManifest, directory: string, wanted: st
 type ShrinkResult = Shrunk & { readonly ending: Ending };
 
 function report(
-  { before, found, runs, ending }: ShrinkResult,
-  of: string,
+  { before, found, runs, ending, test }: ShrinkResult,
+  { directory: of, spec }: Pick<StoredRun, "directory" | "spec">,
   incident: string,
   json: boolean,
 ): void {
@@ -133,6 +136,7 @@ function report(
       after: found?.size.figures ?? null,
       directory: found?.directory ?? null,
       history: found?.history ?? null,
+      episodeFile: test !== undefined && "path" in test ? test.path : null,
     };
     const shrink = { of, incident, runs, ending, before: before.figures, ...after };
     printVerdictsAsJson({ verdict: outcome, checks: verdicts, shrink });
@@ -150,6 +154,13 @@ function report(
     print(
       `again:  ${commandOf("replay", shortPath(directory), ...variantFileWords(manifest.spec["variant"]))}`,
     );
+    if (test !== undefined) for (const line of testLines(test, spec)) print(line);
   }
   exitWith(found === undefined ? "unknown" : exitOutcome(found.manifest));
+}
+
+function testLines(test: RegressionTest, spec: RunSpec): readonly string[] {
+  if ("reason" in test) return wrap("test:   ", `no file was written, because ${test.reason}`);
+  const command = commandOf("replay", shortPath(test.path), ...flagsOfRun(spec, [...buildOptions, "mutant"]));
+  return [fileLine("test", test.path), ...commandLines(command, "play:   ")];
 }

@@ -128,4 +128,9 @@ export interface Shrunk {
   /** The smallest run that failed; undefined if not even the original failed again. */
   readonly found: (RunResult & { readonly size: RunSize }) | undefined;
   readonly runs: number;
+  /** Absent if nothing was found, or if this kind of run has no such files. */
+  readonly test?: RegressionTest;
 }
+
+/** A file for the user's repository, which `replay` plays on any build; or why there is none. */
+export type RegressionTest = { readonly path: string } | { readonly reason: string };

@@ -13,6 +13,7 @@ export const formatVersions = {
   "nightly summary": 3,
   "job coverage": 1,
   trace: 1,
+  episode: 1,
   checkpoint: 2,
   columns: 3,
 } as const;
@@ -64,6 +65,7 @@ export const storedFormats: { readonly [name in StoredFormatName]: StoredFormat 
   "journal line": { migrations: [{ migrate: migrateJournalLine }] },
   "kept episodes": { migrations: [{ migrate: migrateKeptEpisodes }] },
   trace: { ...versioned("trace", "formatVersion", 1), migrations: [] },
+  episode: { ...versioned("episode", "formatVersion", 1), migrations: [] },
   checkpoint: { ...versioned("checkpoint", "formatVersion", 2), migrations: [] },
   // A cache: without it, the page reads the history itself.
   columns: { ...versioned("columns", "version", formatVersions.columns), migrations: [] },

@@ -4,6 +4,7 @@ import { type EpisodeFindingKind, episodeKinds } from "../../model/index.ts";
 import {
   type Episode,
   type Move,
+  type SkippedMove,
   movesOfAll,
   movesOfOne,
   movesOfTwo,
@@ -52,6 +53,10 @@ export const episodeSchema: z.ZodType<Episode> = z
   })
   .describe("the choices that repeat an episode");
 
+export const skippedSchema: z.ZodType<readonly SkippedMove[]> = z
+  .array(z.object({ number: count, move: moveSchema }))
+  .describe("the steps that a replay could not take, numbered from 1");
+
 const failureSchema = z.object({
   kind: z.enum(Object.keys(episodeKinds) as EpisodeFindingKind[]),
   saw: z.string(),
@@ -96,10 +101,7 @@ export const episodesSchema: z.ZodType<EpisodesRecord> = z
       .describe("failures of the baseline that the build lacks")
       .exactOptional(),
     unsupported: z.string().describe("why the peers cannot follow this build").exactOptional(),
-    skipped: z
-      .array(z.object({ number: count, move: moveSchema }))
-      .describe("the steps that a replay could not take, numbered from 1")
-      .exactOptional(),
+    skipped: skippedSchema.exactOptional(),
     snapshotsAhead: count.describe("the snapshots that were ahead of their logs").exactOptional(),
   })
   .describe("what --cluster peers has played; the stored run is one of its episodes");

@@ -31,6 +31,7 @@ export interface ReplayFlags extends Verbosity {
   readonly bisect?: SoughtChange;
   readonly knownDefects?: KnownDefects;
   readonly yes?: boolean;
+  readonly junit?: string;
   readonly json?: boolean;
 }
 

@@ -1,21 +1,31 @@
+import { existsSync, statSync } from "node:fs";
 import type { Command } from "commander";
+import { InputError } from "../../../model/index.ts";
 import { explorationTrace, findRun, isRun } from "../../../results/index.ts";
 import { flagOfOption } from "../../run/parse-spec.ts";
 import type { RunOptions } from "../../run/spec.ts";
 import { buildOptions, secretOptions } from "../../run/stored-spec.ts";
+import { readTextFile } from "../../io/files/json-file.ts";
 import { bisectOption } from "../../io/terminal/bisect.ts";
 import { integerBetween, resultsOption } from "../../io/terminal/command-line.ts";
 import { consentHelp, variantFileOption } from "../../io/terminal/consent.ts";
 import { GivenOptions } from "../../io/terminal/given-options.ts";
 import { knownDefectsOption } from "../../io/terminal/known-defects.ts";
+import { OutputOption } from "../../io/terminal/output-option.ts";
 import { addVerbosity } from "../../io/terminal/summary.ts";
 import { addRunFlags, serverOptions } from "../run/flags.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 
 const ensembleOptions = [...serverOptions, "distribution", "mutant"] as const;
 
+const flagsOfEpisodes = [
+  ...[...buildOptions, "mutant", "patches", "config", "set", "jvm"].map(flagOfOption),
+  ...["--runs", "--junit", "--json", "--verbose", "--quiet"],
+];
+
 /**
- * `zabcheck replay RUN|TRACE`: repeats a run with its seed and schedule, or a counterexample step by step.
+ * `zabcheck replay RUN|TRACE|EPISODE...`: repeats a run with its seed and schedule, a counterexample step by step,
+ * or shrunk episodes.
  */
 export function defineReplay(command: Command): void {
   const givenServerOptions = addRunFlags(command, ensembleOptions);
@@ -24,8 +34,8 @@ export function defineReplay(command: Command): void {
   const givenSecrets = addRunFlags(command, [...secretOptions, "patches"]);
   command
     .argument(
-      "<run|trace>",
-      "latest, the name or directory of a run, or a file of zabcheck explore --trace FILE",
+      "<run|trace|episodes...>",
+      "latest, the name or directory of a run, a file of zabcheck explore --trace FILE, or files and folders of shrunk episodes",
     )
     .addOption(resultsOption())
     .addOption(variantFileOption())
@@ -41,6 +51,7 @@ export function defineReplay(command: Command): void {
     .addOption(bisectOption())
     .addOption(knownDefectsOption())
     .option("--yes", consentHelp)
+    .addOption(new OutputOption("--junit", "junit", "for episodes: also write the verdicts as JUnit XML"))
     .option("--json", "print one JSON object");
   addVerbosity(command)
     .addHelpText(
@@ -55,10 +66,14 @@ is 0 before the change, 1 after it, and 125 if that is undecided (docs/coverage.
 
 A trace is replayed in its model. With --cluster, an ensemble performs the trace of a recipe, such as
 leader-election or lock, and its history is compared with the model's. For the model zookeeper, the servers'
-logs are compared, too (docs/traces.md).`,
+logs are compared, too (docs/traces.md).
+
+Episodes are the files that zabcheck shrink writes for a run among peers. They are played on the newest release, or on
+--distribution, --image, --release or --mutant. The exit code is 0 if all pass, 1 if the server deviates in one, and 2 if
+one could not take a step (docs/peers.md).`,
     )
-    .action((runOrTrace: string, flags: ReplayFlags) =>
-      replayTarget(findTarget(runOrTrace, flags.results), flags, {
+    .action((names: readonly string[], flags: ReplayFlags) =>
+      replayTarget(findTarget(names, flags.results), flags, {
         given: new GivenOptions(command),
         servers: givenServerOptions(),
         secrets: givenSecrets(),
@@ -68,14 +83,32 @@ logs are compared, too (docs/traces.md).`,
 
 type ReplayTarget =
   | { readonly kind: "run"; readonly directory: string }
-  | { readonly kind: "trace"; readonly path: string };
+  | { readonly kind: "trace"; readonly path: string }
+  | { readonly kind: "episodes"; readonly paths: readonly string[] };
 
-/** The directory of an exploration stands for the trace in it. */
-function findTarget(runOrTrace: string, results: string): ReplayTarget {
-  if (!isRun(runOrTrace, results)) return { kind: "trace", path: runOrTrace };
-  const directory = findRun(runOrTrace, results);
+/** The directory of an exploration stands for the trace in it. Throws InputError. */
+function findTarget(names: readonly string[], results: string): ReplayTarget {
+  const run = names.find((name) => isRun(name, results));
+  if (names.length > 1 && run !== undefined)
+    throw new InputError(`${run}: is a run, and only episodes can be replayed together`, "give it alone");
+  if (run === undefined)
+    return names.length === 1 && isTrace(names[0]!)
+      ? { kind: "trace", path: names[0]! }
+      : { kind: "episodes", paths: names };
+  const directory = findRun(run, results);
   const path = explorationTrace(directory);
   return path === undefined ? { kind: "run", directory } : { kind: "trace", path };
+}
+
+/** It looks only for the name of the format, so that the right reader explains a damaged file. Throws InputError. */
+function isTrace(path: string): boolean {
+  const hint = "expected a file of zabcheck shrink or zabcheck explore --trace, or the directory of a run";
+  const found = existsSync(path) ? statSync(path) : undefined;
+  // A pipe can be read only once.
+  if (found?.isFile() === false) return !found.isDirectory();
+  const format = /zabcheck-(trace|episode)/.exec(readTextFile(path, hint))?.[1];
+  if (format === undefined) throw new InputError(`${path}: is not a trace, and not an episode`, hint);
+  return format === "trace";
 }
 
 /** The options that the user has typed. */
@@ -91,14 +124,23 @@ async function replayTarget(
   flags: ReplayFlags,
   { given, servers, secrets }: TypedOptions,
 ): Promise<void> {
+  if (target.kind === "episodes") {
+    given.allowOnly(flagsOfEpisodes, "files of episodes");
+    const { replayEpisodes } = await import("./replay-episodes.ts");
+    return replayEpisodes(target.paths, { ...servers, ...secrets }, flags);
+  }
+
   if (target.kind === "run") {
     const fixedByRun = ensembleOptions.filter((name) => !buildOptions.includes(name));
-    given.refuse(["--changes", ...fixedByRun.map(flagOfOption)], "a run");
+    given.refuse(["--changes", "--junit", ...fixedByRun.map(flagOfOption)], "a run");
     const { replayRun } = await import("./replay-run.ts");
     return replayRun(target.directory, flags, { ...servers, ...secrets }, given);
   }
 
-  given.refuse([...secretOptions.map(flagOfOption), "--patches", "--runs", "--bisect"], "a counterexample");
+  given.refuse(
+    [...secretOptions.map(flagOfOption), "--patches", "--runs", "--bisect", "--junit"],
+    "a counterexample",
+  );
   // Options for the servers, such as --cluster, ask for an ensemble.
   const wantsEnsemble = Object.keys(servers).length > 0;
   if (wantsEnsemble) {

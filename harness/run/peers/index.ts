@@ -14,6 +14,7 @@ import type {
 import type { RunSpec } from "../spec.ts";
 import { titleOf } from "./kind.ts";
 import { minimize } from "./minimize.ts";
+import { writeRegressionTest } from "./regression-test.ts";
 import { type Findings, Campaign, search } from "./search.ts";
 import { Servers } from "./servers.ts";
 import { createRun, finishRun, storeFindings } from "./store.ts";
@@ -92,10 +93,8 @@ function unsupported(misfit: string): Findings {
 }
 
 /** Leaves out the moves that the incident does not need. */
-async function shrinkEpisode(
-  run: StoredRun,
-  { incident, results, progress, over }: ShrinkTask,
-): Promise<Shrunk> {
+async function shrinkEpisode(run: StoredRun, task: ShrinkTask): Promise<Shrunk> {
+  const { incident, results, progress, over } = task;
   const episode = episodeOfRun(run, incident.title);
   let runs = 0;
   const shorten = async (servers: Servers): Promise<Episode> => {
@@ -122,11 +121,14 @@ async function shrinkEpisode(
   );
   const { verdicts, episodes } = result.manifest;
   const hasReturned = incidentsOf(verdicts).some(({ title }) => title === incident.title);
-  return {
-    before: sizeOf(episode),
-    found: hasReturned ? { ...result, size: sizeOf(episodes!.episode) } : undefined,
-    runs,
-  };
+  const before = sizeOf(episode);
+  if (!hasReturned) return { before, found: undefined, runs };
+  const failure = episodes!.failures.find((each) => titleOf(each) === incident.title);
+  const test =
+    failure === undefined
+      ? { reason: "a file tests only the check answers-peers" }
+      : await writeRegressionTest(failure, run.spec, result.directory, task);
+  return { before, found: { ...result, size: sizeOf(episodes!.episode) }, runs, test };
 }
 
 function sizeOf({ setup, moves }: Episode): RunSize {

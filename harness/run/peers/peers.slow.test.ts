@@ -162,14 +162,16 @@ test("a seeded bug is the build's own, shrinks to a few steps, and comes again",
   const shell = await shellIn(resultsFolder());
   const found = await shell.paste("zabcheck run --cluster peers --mutant m36 --seed 1 --time 5m", 1);
   expect(readFileSync(join(shell.directoryIn(found), "servers/s2/server.log"), "utf8")).toContain("LOOKING");
-  const shrunk = await shell.paste(`${after("next", found)} --yes`, 1);
+  const shrunk = await shell.paste(after("next", found), 1);
   const manifest = JSON.parse(readFileSync(join(shell.directoryIn(shrunk), "manifest.json"), "utf8"));
   expect(manifest.episodes.failures).toMatchObject([
     { kind: "sent-before-written", baseline: { fails: false } },
   ]);
   // The bug needs a second epoch.
   expect(manifest.episodes.episode.moves.length).toBeLessThan(20);
-  expect(await shell.paste(`${after("again", shrunk)} --yes`, 1)).toContain("the same incident");
+  expect(await shell.paste(after("again", shrunk), 1)).toContain("the same incident");
+  expect(await shell.paste(after("play", shrunk), 1)).toContain("0 of 1 episode passed");
+  await shell.paste(`zabcheck replay ${after("test", shrunk)}`, 0);
 });
 
 test("a search that is killed keeps the failure that it has printed", async () => {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { nightlySummarySchema } from "../../nightly/summary-schema.ts";
 import { runEvidenceSchema } from "../run-evidence.ts";
-import { episodesSchema } from "../episodes.ts";
+import { episodesSchema, skippedSchema } from "../episodes.ts";
 import { searchSchema } from "../search.ts";
 import {
   incidentsSchema,
@@ -189,7 +189,7 @@ const runFields = {
 /** `zabcheck run --json`. */
 export const runOutput: z.ZodType = z.object(runFields);
 
-/** `zabcheck replay --json`, for a run or a counterexample. */
+/** `zabcheck replay --json`, for a run, a counterexample or files of episodes. */
 export const replayOutput: z.ZodType = z.union([
   z.object({
     ...runFields,
@@ -207,12 +207,27 @@ export const replayOutput: z.ZodType = z.union([
   }),
   z.object({ ...common, steps: z.array(z.looseObject({ action: z.string(), parameters: z.json() })) }),
   z.object(runFields).describe("a trace on an ensemble"),
+  z.object({
+    ...common,
+    files: z
+      .array(
+        z.object({
+          file: z.string(),
+          incident: z.string().describe("the title of the failure from which it was shrunk"),
+          verdict: outcomeSchema,
+          detail: z.string(),
+          seconds: z.number().nonnegative(),
+          skipped: skippedSchema,
+        }),
+      )
+      .describe("the files of episodes, in the order of their checks"),
+  }),
 ]);
 
 const runSize = z.object({
   faults: z.int().nonnegative(),
   heldMs: z.int().nonnegative(),
-  durationMs: z.int().positive(),
+  durationMs: z.int().nonnegative(),
   clients: z.int().positive(),
 });
 
@@ -228,6 +243,10 @@ export const shrinkOutput: z.ZodType = z.object({
     after: runSize.nullable(),
     directory: z.string().nullable(),
     history: z.string().nullable(),
+    episodeFile: z
+      .string()
+      .nullable()
+      .describe("among peers: the file that zabcheck replay plays on any build"),
   }),
 });
 
