@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { Host } from "../../../clusters/peers/index.ts";
@@ -56,6 +56,7 @@ test("a folder is played in one JVM, and each file has its own patches and its o
     "README.md": "",
     "._a.json": "",
   });
+  symlinkSync("..", join(folder, "more/cycle"));
   const [open, junit] = [vi.spyOn(Host, "open"), join(folder, "junit.xml")];
   expect(await main(["replay", folder, "--json", "--junit", junit]), stderr).toBe(1);
   expect(open).toHaveBeenCalledOnce();
@@ -89,7 +90,7 @@ test.each([
 function written(moves: readonly Move[], options: object) {
   const failure = { kind: "files-keep-too-much", episode: { setup, moves }, causes: ["truncation"] };
   const spec = parseRunSpec(undefined, { cluster: "peers", ...options });
-  const task = { progress: noProgress, over: new AbortController().signal };
+  const task = { progress: noProgress, over: AbortSignal.abort() };
   return writeRegressionTest(failure, spec, resultsFolder(), task);
 }
 

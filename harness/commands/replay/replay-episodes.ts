@@ -1,13 +1,14 @@
-import { readdirSync, statSync } from "node:fs";
-import { join, sep } from "node:path";
+import { existsSync, statSync } from "node:fs";
+import { join, relative, sep } from "node:path";
 import { type Verdict, outcomeOf, storedVerdict, undecided } from "../../../checkers/index.ts";
+import { filesBelow } from "../../../clusters/index.ts";
 import {
   type PeersBuild,
   type Played,
   overriddenAmongPeers,
   storyOf,
 } from "../../../clusters/peers/index.ts";
-import { InputError, inWords, messageOf, plural, redact } from "../../../model/index.ts";
+import { InputError, inWords, plural, redact } from "../../../model/index.ts";
 import { type JunitCase, formatJunit, writeOutput } from "../../../results/index.ts";
 import { exitWith } from "../../io/terminal/command-line.ts";
 import { withInterruption } from "../../io/terminal/interruption.ts";
@@ -77,18 +78,16 @@ export async function replayEpisodes(
 
 /** The file itself, or each JSON file below a folder, except for hidden ones. Throws InputError. */
 function filesAt(path: string): readonly string[] {
-  const hint = "expected a folder with files that zabcheck shrink has written, or the directory of a run";
-  let names: readonly string[];
-  try {
-    if (!statSync(path).isDirectory()) return [path];
-    names = readdirSync(path, { recursive: true, encoding: "utf8" });
-  } catch (error) {
-    throw new InputError(`${path}: cannot be read: ${messageOf(error)}`, hint, error);
-  }
+  if (!existsSync(path) || !statSync(path).isDirectory()) return [path];
   const isHidden = (name: string): boolean => name.split(sep).some((part) => part.startsWith("."));
-  const files = names.filter((name) => /\.json$/i.test(name) && !isHidden(name));
-  if (files.length === 0) throw new InputError(`${path}: has no episodes`, hint);
-  return files.toSorted().map((name) => join(path, name));
+  const names = filesBelow(path)
+    .map((file) => relative(path, file))
+    .filter((name) => /\.json$/i.test(name) && !isHidden(name));
+  if (names.length > 0) return names.map((name) => join(path, name));
+  throw new InputError(
+    `${path}: has no episodes`,
+    "expected a folder with files that zabcheck shrink has written, or the directory of a run",
+  );
 }
 
 function notesOn({ build, settings }: FilePlayer): readonly string[] {

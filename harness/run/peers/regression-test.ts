@@ -52,13 +52,27 @@ export async function writeRegressionTest(
           : `the episode does not fail without ${inWords(others)}, which a file cannot hold`,
     };
 
-  const isOver = (): boolean => over.aborted;
-  const needed = await ddmin(lacked, (some) => fails(fileWith(storable, [...named, ...some])), isOver);
+  const needed = await fewest(lacked, (some) => fails(fileWith(storable, [...named, ...some])), over);
   const unpatched = [...named, ...needed];
-  const file = fileWith(await ddmin(storable, (some) => fails(fileWith(some, unpatched)), isOver), unpatched);
+  const settings = await fewest(storable, (some) => fails(fileWith(some, unpatched)), over);
+  const file = fileWith(settings, unpatched);
   const path = join(directory, nameOfEpisodeFile(file));
   writeAtomically(path, formatEpisodeFile(file));
   return { path };
+}
+
+/** Most failures need none of the items, so that is tried even if the time is up. */
+async function fewest<T>(
+  items: readonly T[],
+  fails: (some: readonly T[]) => Promise<boolean>,
+  over: AbortSignal,
+): Promise<readonly T[]> {
+  if (items.length === 0 || (await fails([]))) return [];
+  return ddmin(
+    items,
+    async (some) => some.length > 0 && fails(some),
+    () => over.aborted,
+  );
 }
 
 function patchesLackedBy({ patches = "none" }: RunSpec): readonly string[] {
