@@ -83,7 +83,7 @@ const commands: { readonly [heading: string]: readonly Row[] } = {
   "Understand a failure:": [
     {
       name: "replay",
-      summary: "repeat a run, or a counterexample step by step, and compare",
+      summary: "repeat a run, a counterexample, or shrunk episodes, and compare",
       load: async () => (await import("./commands/replay/replay.ts")).defineReplay,
     },
     {

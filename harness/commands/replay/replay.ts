@@ -34,7 +34,7 @@ export function defineReplay(command: Command): void {
   const givenSecrets = addRunFlags(command, [...secretOptions, "patches"]);
   command
     .argument(
-      "<run|trace|episodes...>",
+      "<run|file...>",
       "latest, the name or directory of a run, a file of zabcheck explore --trace FILE, or files and folders of shrunk episodes",
     )
     .addOption(resultsOption())
