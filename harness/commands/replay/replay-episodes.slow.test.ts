@@ -34,8 +34,8 @@ const truncation: readonly Move[] = [
 ];
 const impossible = { kind: "follows", server: 1, other: 3 } as const;
 
-function textOf(moves: readonly Move[], unpatched: readonly string[] = []): string {
-  return formatEpisodeFile({ incident: "a bug", settings: {}, unpatched, episode: { setup, moves } });
+function textOf(moves: readonly Move[], unpatched: readonly string[] = [], settings = {}): string {
+  return formatEpisodeFile({ incident: "a bug", settings, unpatched, episode: { setup, moves } });
 }
 
 function folderWith(files: Record<string, string>): string {
@@ -70,10 +70,15 @@ test("a folder is played in one JVM, and each file has its own patches and its o
   expect(readFileSync(junit, "utf8")).toContain('tests="4" failures="1" errors="1"');
 });
 
-test("a step that cannot be taken is named, and is no pass", async () => {
-  const folder = folderWith({ "a.json": textOf([]), "b.json": textOf([impossible]) });
+test("a step that cannot be taken is named, and other settings get another JVM", async () => {
+  const folder = folderWith({
+    "a.json": textOf([], [], { maxBatchSize: "7" }),
+    "b.json": textOf([impossible]),
+  });
+  const open = vi.spyOn(Host, "open");
   expect(await main(["replay", join(folder, "a.json"), join(folder, "b.json")]), stderr).toBe(2);
   expect(stdout).toMatch(/^holds .*a\.json.*\nunknown .*b\.json +Step 1, 's1 follows s3'/);
+  expect(open.mock.calls.map(([, { settings }]) => settings)).toEqual([{ maxBatchSize: "7" }, {}]);
 });
 
 test.each([

@@ -37,7 +37,8 @@ export async function writeRegressionTest(
   });
   const fails = async (file: EpisodeFile): Promise<boolean> => {
     const { verdict, played } = await player.check(file, cleanRunsMin);
-    return verdict.verdict === "violated" && played.deviation?.kind === failure.kind;
+    // A race may give the deviation another kind, so only its step counts.
+    return verdict.verdict === "violated" && played.episode.moves.length === file.episode.moves.length;
   };
 
   const { storable, others } = optionsOf(spec);
