@@ -14,6 +14,7 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { explore } from "../../../checkers/models/index.ts";
+import { setups } from "../../../model/peers/index.ts";
 import { models } from "../../../model/registry.ts";
 import { renderRun } from "../../../results/index.ts";
 import { exploreCommand } from "../../commands/explore/explore-command.ts";
@@ -21,6 +22,7 @@ import { commandFor } from "../../commands/explore/flags.ts";
 import { OutputOption, namesPath } from "../../io/terminal/output-option.ts";
 import { exitCodeOfCommand } from "../../io/terminal/run-command.ts";
 import { main, makeProgram } from "../../main.ts";
+import { formatEpisodeFile } from "../../run/peers/episode-file.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../printed.ts";
 import { performIn } from "../trial.ts";
 
@@ -44,6 +46,10 @@ const register = (read: number) =>
   ].join("\n");
 const good = written("good.edn", register(1));
 const bad = written("bad.edn", register(2));
+const episode = written(
+  "start.json",
+  formatEpisodeFile({ incident: "", settings: {}, unpatched: [], episode: { setup: setups[0]!, moves: [] } }),
+);
 const results = join(root, "results");
 const dieHard = models.find(({ name }) => name === "die-hard")!;
 let run: { directory: string; history: string };
@@ -61,6 +67,7 @@ const writers = {
   "explore --dot": ["explore", "die-hard", "--no-keep"],
   "explore --history": ["explore", "lock", "--variant", "fixed-path", "--no-keep"],
   "explore --trace": ["explore", "die-hard", "--no-keep"],
+  "replay --junit": ["replay", episode, "--runs", "1"],
   "run --junit": ["run", "register", "--time", "1s", "--rate", "10", "--results", results],
   "serve --static": ["serve", "--results", results],
 };
@@ -142,7 +149,7 @@ describe.each(outputs)("$name", ({ name, flag, isFolder }) => {
     expect(isFolder ? readdirSync(path).length : readFileSync(path).length).toBeGreaterThan(0);
     await write([...command(path), ...(flag === "--checkpoint" ? ["--resume", path] : [])]);
     for (const other of outputs.filter(
-      (each) => each.name !== name && !(each.flag === flag && flag === "--report"),
+      (each) => each.name !== name && !(each.flag === flag && ["--report", "--junit"].includes(flag)),
     ))
       await expectRefusal([...writers[other.name], other.flag, path], other.flag);
   });
