@@ -131,8 +131,10 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
 
   #write(): void {
     const redacted = redactData(this.#manifest);
-    const stored = { ...redacted, ...(this.#sign && { signature: this.#sign(redacted, this.path) }) };
-    writeAtomically(this.file("manifest"), `${JSON.stringify(stored, null, 2)}\n`);
+    const signature = this.#sign?.(redacted, this.path);
+    const signed = signature && { signature };
+    this.#manifest = { ...this.#manifest, ...signed };
+    writeAtomically(this.file("manifest"), `${JSON.stringify({ ...redacted, ...signed }, null, 2)}\n`);
   }
 }
 
