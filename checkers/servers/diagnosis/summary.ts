@@ -123,7 +123,8 @@ function describeProblem(check: Verdict, servers: readonly TimedServer[]): strin
     if (now === undefined) return problem;
     if (check.verdict !== "violated") return `${now}. ${problem}`;
     // The first sentence is the page's headline, so it must not be good news alone.
-    return `${now}, but a check is violated: ${problem}`;
+    const beginsWithName = servers.some(({ name }) => problem.startsWith(`${name} `));
+    return `${now}, but ${beginsWithName ? problem : problem[0]!.toLowerCase() + problem.slice(1)}`;
   };
   const fullText = sentence(check.violation?.summary ?? check.detail);
 
