@@ -54,6 +54,7 @@ async function judge({
   unfit,
   fixed,
   toleratesShared,
+  isCompared,
 }) {
   const stock = fakeServer(release, kind, baseline, { logs, seen });
   if (unfit !== undefined) stock.build.patches = patches.filter(({ name }) => name !== unfit);
@@ -70,6 +71,7 @@ async function judge({
   const campaign = new Campaign(servers, { fixed }, toleratesShared);
   await campaign.play(episode);
   if (toleratesShared) await campaign.play(episode);
+  if (isCompared) await campaign.compare(await campaign.play(episode));
   const { record } = campaign.findings();
   const [failure] = record.failures;
   const checked = await checkEvidence({
@@ -81,6 +83,8 @@ async function judge({
     causes: failure?.causes,
     baselineFails: failure?.baseline?.fails,
     passesOn: failure?.passesOn,
+    tolerated: checked.verdicts[0].tolerated?.["failures that the baseline shares"],
+    repaired: record.repaired?.flatMap(({ causes }) => causes ?? "unnamed"),
   };
 }
 
@@ -205,4 +209,18 @@ test.each([
   ["a stock release, which is its own baseline", { baseline: without("kept-ack") }, 3],
 ])("if only what is worse counts: %s", async (_, servers, exit) => {
   expect(await judge({ ...servers, toleratesShared: true })).toMatchObject({ exit });
+});
+
+test("a pass counts the failures that it has tolerated", async () => {
+  const servers = { own: onlyIn(1), baseline: always, toleratesShared: true };
+  expect(await judge(servers)).toEqual({ exit: 0, tolerated: 1 });
+});
+
+test.each([
+  ["a known defect", { own: never, baseline: without("kept-ack"), fixed: "kept-ack" }, ["kept-ack"]],
+  ["an unknown one", { own: never, baseline: always }, ["unnamed"]],
+  ["nothing, if the baseline has failed only once", { own: never, baseline: onlyIn(1) }, undefined],
+  ["nothing, if it fails there in a later play", { own: onlyIn(4), baseline: always }, undefined],
+])("a build has repaired %s", async (_, servers, repaired) => {
+  expect(await judge({ ...servers, isCompared: true })).toEqual({ exit: 0, repaired });
 });
