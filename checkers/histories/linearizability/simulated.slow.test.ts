@@ -40,3 +40,13 @@ test.each(simulatedTypes)(
     }
   },
 );
+
+test.each([
+  ["cas-register", "577215/18825", "a refused write of false that looks like an echo"],
+  ["read-write-lock", "662607/4148", "two clients on one node"],
+])("a broken %s of the seed %s does not pass: %s", (name, seed) => {
+  const type = simulatedTypes.find((each) => each.name === name);
+  const trial = drawTrial(type, seed);
+  expect(expectedOf(trial)).toBe("violated");
+  expect(answerOf(trial, {}).outcome).not.toBe("holds");
+});

@@ -2,6 +2,7 @@
 import { AmbiguousHistory } from "../../../../model/errors.ts";
 import { downgradeToUnknown } from "../../../verdicts/uncertain.ts";
 import { type Verdict, isUntested, outcomeOf } from "../../../verdicts/verdict.ts";
+import { isNamedAs } from "./field-names.ts";
 import { type Reading, optionsOf } from "./reading.ts";
 
 /** A reading with its verdicts. A caller may add its own fields. */
@@ -54,7 +55,10 @@ const unclearSuccession =
 export function agreementOf<Checked extends CheckedReading>(all: readonly Checked[]): Agreement<Checked> {
   // No option tells these apart, so their disagreement is no mistake of the user's.
   const alike = [...Map.groupBy(all, ({ reading }) => optionsOf(reading).join(" ")).values()];
-  const holding = alike.filter((group) => group.every((each) => resultOf(each) === "holds"));
+  // Several clients may share a node, so a pass with such owners says little.
+  const holding = alike
+    .filter(([first]) => !isNamedAs("circumstance", first!.reading.owner ?? ""))
+    .filter((group) => group.every((each) => resultOf(each) === "holds"));
   const holdsWithOtherOwners = ({ reading }: Checked): boolean =>
     holding.some(([other]) => other!.reading.key === reading.key && other!.reading.owner !== reading.owner);
   const checked = alike.map((group) => {
