@@ -23,7 +23,7 @@ export interface RunKind {
   readonly comparedCheck?: string;
   /** What those repetitions have shown. Undefined if the run has made none. */
   readonly comparisonIn?: (manifest: RunManifest) => Comparison | undefined;
-  /** True if it meets so much in so little time that it opens a night, and most mutants end it at once. */
+  /** True if it finds most bugs within seconds. A nightly run then starts with it. */
   readonly isQuick: boolean;
   /** A file in its folder of results that makes the next run faster. */
   readonly keptFile?: string;

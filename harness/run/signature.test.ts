@@ -58,11 +58,11 @@ test("it stays the user's own after a later run, a new check, or a move by shrin
   const { path } = ownRun();
   ownRun();
   RunDirectory.open(path).update({ outcome: "unknown" });
-  await expect(repeat(path)).resolves.toBeDefined();
+  await expect(repeat(path)).resolves.toMatchObject({ workload: "register", seed: 1 });
   const moved = RunDirectory.open(path, signRun);
   moved.moveTo(join(folder, "kept"));
   moved.update({ command: "zabcheck replay" });
-  await expect(repeat(moved.path)).resolves.toBeDefined();
+  await expect(repeat(moved.path)).resolves.toMatchObject({ workload: "register", seed: 1 });
 });
 
 test.each<[string, (manifest) => unknown]>([

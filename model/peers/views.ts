@@ -53,7 +53,7 @@ type LinkView = Pick<Link, "isObserver" | "phase"> & {
   queues: readonly (readonly Packet["type"][])[];
 };
 
-/** What decides how a link's synchronization goes on. */
+/** The facts that decide the next steps of a link's synchronization. */
 type Course = PeerView | (Pick<NonNullable<Link["sync"]>, "leader" | "logs" | "open"> & { cut: Cut | null });
 
 /** Whether the leader sends again what its TRUNC removes, and whether the learner's log reaches back so far. */

@@ -77,7 +77,7 @@ test("the next search begins with an episode that has failed", () => {
   expect(new Steering(all, 1, results, () => {}).next()).toEqual([failed]);
 });
 
-test("kept episodes that cannot be read get a note, and the search goes on", () => {
+test("kept episodes that cannot be read get a note, and the search continues", () => {
   const results = resultsFolder();
   writeFileSync(join(results, keptEpisodesFile), "[{");
   const notes: string[] = [];

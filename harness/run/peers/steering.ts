@@ -67,7 +67,7 @@ export class Steering {
   #count = 0;
   #purpose: Purpose = { is: "random" };
 
-  /** `note` is told what is wrong with the episodes that the last search in `results` has kept. */
+  /** `note` gets a warning if the episodes that the last search kept in `results` cannot be used. */
   constructor(
     all: ReadonlyMap<Situation, Episode>,
     seed: number,

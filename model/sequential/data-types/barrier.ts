@@ -61,7 +61,7 @@ export type BarrierStep = Stay["begins"] | "pass" | "give up" | "exit";
 /** A round that is full. All of it is settled, except for its vacancies. */
 interface Round {
   readonly vacant: readonly Place[];
-  /** Until when it must wait, whoever takes its vacancies. */
+  /** The round must wait until this time, no matter who fills its vacancies. */
   readonly awaitsUntil: number;
   readonly firstExit: number;
 }

@@ -38,7 +38,7 @@ export function extraHolder({ state, call }: Situation<Holds>): Broken<Holds> {
   return isAcquire(call) && isNew ? { state: [...state, holdOf(call)] } : undefined;
 }
 
-/** Releases the oldest hold, whoever asks. */
+/** Releases the oldest hold, even if the caller is not its owner. */
 export function foreignRelease({ state, call }: Situation<Holds>): Broken<Holds> {
   const isForeign = state.length > 0 && state.every(({ owner }) => owner !== call.owner);
   return !isAcquire(call) && isForeign ? { state: state.slice(1) } : undefined;
